@@ -20,6 +20,7 @@ public final class ClientRequest {
   private final Executor loop = EventLoops.current();
   private final RequestTimer timer = new RequestTimer();
   private String method = ""; // set before the request is passed on
+  private volatile @Nullable Excess excess;
 
   // Guarded by this.
   private @Nullable CompletableFuture<Boolean> answer; // while the request has a turn for bulk work
@@ -93,6 +94,15 @@ public final class ClientRequest {
 
   void method(String name) {
     method = name;
+  }
+
+  /** Returns the excess for which the request was refused unread; otherwise null. */
+  public @Nullable Excess excess() {
+    return excess;
+  }
+
+  void excess(Excess cause) {
+    excess = cause;
   }
 
   Executor loop() {

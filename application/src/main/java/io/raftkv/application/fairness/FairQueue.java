@@ -41,6 +41,7 @@ final class FairQueue {
   private long periodBegan;
   private boolean hasTimer;
   private long refused;
+  private long firstDeadline; // no waiting work is overdue before this
 
   /** A request's work, which is either started or refused, once. */
   abstract static class Work {
@@ -113,6 +114,7 @@ final class FairQueue {
     this.stuckNanos = stuck.toNanos();
     this.scheduler = scheduler;
     periodBegan = scheduler.nanoTime();
+    firstDeadline = periodBegan;
   }
 
   private enum Decision {
@@ -173,9 +175,17 @@ final class FairQueue {
       refused++;
       return Decision.REFUSE;
     }
+    noteDeadline(work);
     connection.add(work, work.bytes, work.cost);
     waitingBytes = waiting.bytes();
     return Decision.WAIT;
+  }
+
+  private void noteDeadline(Work work) {
+    long deadline = work.arrived + work.waitNanos;
+    if (deadline - firstDeadline < 0) {
+      firstDeadline = deadline;
+    }
   }
 
   private void beginShedding(Work work) {
@@ -200,6 +210,14 @@ final class FairQueue {
     boolean sheds = excess.refusesHead(method, connection.bytes(), waitNanosMax);
     refused += sheds ? 1 : 0;
     return sheds;
+  }
+
+  /** Notes a request that was not shed, and whose body is still to come. */
+  synchronized void expect(ClientId client, String method) {
+    Shedding excess = shedding.get(client);
+    if (excess != null) {
+      excess.expect(method);
+    }
   }
 
   private void count(Work work, UnderWay in, long now) {
@@ -285,10 +303,10 @@ final class FairQueue {
 
   private void tick() {
     long now = scheduler.nanoTime();
-    List<Work> overdue = new ArrayList<>();
+    List<Work> overdue;
     List<Work> due;
     synchronized (this) {
-      waiting.removeOverdue(work -> now - work.arrived >= work.waitNanos, overdue);
+      overdue = now - firstDeadline < 0 ? List.of() : removeOverdue(now);
       refused += overdue.size();
       shedding.values().removeIf(Shedding::endsAtTick);
       isShedding = !shedding.isEmpty();
@@ -303,6 +321,22 @@ final class FairQueue {
     }
     due.forEach(work -> work.start(true));
     overdue.forEach(Work::refuse);
+  }
+
+  /** Visits all waiting work, which holds up the event loops. */
+  private List<Work> removeOverdue(long now) {
+    List<Work> overdue = new ArrayList<>();
+    firstDeadline = now + Long.MAX_VALUE / 2;
+    waiting.removeOverdue(
+        work -> {
+          boolean isOverdue = now - work.arrived >= work.waitNanos;
+          if (!isOverdue) {
+            noteDeadline(work);
+          }
+          return isOverdue;
+        },
+        overdue);
+    return overdue;
   }
 
   /** Takes no lock, so another queue may ask. */

@@ -57,24 +57,13 @@ public final class Fairness {
     long least = options.underWayBytes();
     instantPermits = new AtomicLong(least / 2 / Cost.REQUEST_BYTES);
     long scans = options.scans() * LONG_SCAN;
-    reads =
-        new FairQueue(
-            new ConcurrencyLimit(least, bytes, isBusy),
-            () -> roomFor(WorkClass.READ),
-            STUCK,
-            scheduler);
-    writes =
-        new FairQueue(
-            new ConcurrencyLimit(least, bytes, isBusy),
-            () -> roomFor(WorkClass.WRITE),
-            STUCK,
-            scheduler);
-    bulk =
-        new FairQueue(
-            new ConcurrencyLimit(scans, scans, isBusy),
-            () -> roomFor(WorkClass.BULK),
-            BULK_STUCK,
-            scheduler);
+    reads = newQueue(WorkClass.READ, new ConcurrencyLimit(least, bytes, isBusy), STUCK);
+    writes = newQueue(WorkClass.WRITE, new ConcurrencyLimit(least, bytes, isBusy), STUCK);
+    bulk = newQueue(WorkClass.BULK, new ConcurrencyLimit(scans, scans, isBusy), BULK_STUCK);
+  }
+
+  private FairQueue newQueue(WorkClass of, ConcurrencyLimit limit, Duration stuck) {
+    return new FairQueue(limit, () -> roomFor(of), stuck, scheduler);
   }
 
   /** Returns the queues of a small machine that knows nothing of its keys. */
@@ -101,13 +90,30 @@ public final class Fairness {
       return false;
     }
     ClientId client = ClientId.of(caller, request);
-    long waitNanos = waitNanosMax(request);
+    if (!sheds(client, method, request.connection().nanosLeft())) {
+      writes.expect(client, method);
+      reads.expect(client, method);
+      return false;
+    }
+    request.excess(
+        nanosLeft -> {
+          boolean sheds = sheds(client, method, nanosLeft);
+          if (sheds) {
+            account.addRequest(caller, request.connection()::port);
+          }
+          return sheds;
+        });
+    return true;
+  }
+
+  private boolean sheds(ClientId client, String method, long nanosLeft) {
+    long waitNanos = waitNanosMax(nanosLeft);
     return writes.sheds(client, method, waitNanos) || reads.sheds(client, method, waitNanos);
   }
 
   /** Leaves half of the client's time for the work, which would be wasted otherwise. */
-  long waitNanosMax(ClientRequest request) {
-    return Math.min(options.waitMax().toNanos(), request.connection().nanosLeft() / 2);
+  long waitNanosMax(long nanosLeft) {
+    return Math.min(options.waitMax().toNanos(), nanosLeft / 2);
   }
 
   public LoadAccount account() {

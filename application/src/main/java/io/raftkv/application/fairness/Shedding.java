@@ -39,12 +39,12 @@ final class Shedding {
   /** Decides on a request whose body is unread. It counts as the last refused one of its method. */
   boolean refusesHead(String method, long waitingBytes, long waitNanosMax) {
     Long bytes = refusedBytes.get(method);
-    if (bytes == null) {
-      return false;
-    }
-    boolean refuses = isExcess(waitingBytes + Math.max(0, unreadBytes - bytes), waitNanosMax);
-    unreadBytes += refuses ? 0 : bytes;
-    return refuses;
+    return bytes != null && isExcess(waitingBytes + Math.max(0, unreadBytes - bytes), waitNanosMax);
+  }
+
+  /** Notes that a request has passed with its head alone. */
+  void expect(String method) {
+    unreadBytes += refusedBytes.getOrDefault(method, 0L);
   }
 
   /** Notes that the body of a request has been read. */

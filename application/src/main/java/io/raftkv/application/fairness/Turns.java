@@ -95,7 +95,7 @@ record Turns(Fairness fairness, Caller caller, ClientRequest request) {
 
     @Override
     long waitNanosMax() {
-      return fairness.waitNanosMax(request);
+      return fairness.waitNanosMax(request.connection().nanosLeft());
     }
 
     @Override

@@ -59,6 +59,7 @@ final class FairQueueTest {
         if (queue.sheds(job.client(), job.method(), job.waitNanosMax())) {
           refusedUnread++;
         } else {
+          queue.expect(job.client(), job.method());
           time.runAfter(lag, () -> queue.submit(job));
         }
         time.advance(i % requests == 0 ? 1 : 0);

@@ -23,6 +23,10 @@ public final class CallAdmission {
   public static final Metadata.Key<String> API_KEY =
       Metadata.Key.of("x-api-key", Metadata.ASCII_STRING_MARSHALLER);
 
+  /** The token of etcd's clients over gRPC. Over HTTP they use {@code authorization}. */
+  public static final Metadata.Key<String> TOKEN =
+      Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+
   private CallAdmission() {}
 
   /**

@@ -9,7 +9,9 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.raftkv.application.admission.ConnectionLimit;
 import io.raftkv.application.admission.UseCases;
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.problem.Problem;
+import io.raftkv.application.problem.Problems;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -100,7 +102,9 @@ public final class GrpcServer {
     interceptors.add(requests);
     interceptors.addAll(api.interceptors());
     interceptors.add(new StandbyMetadata(useCases.standby()));
-    interceptors.add(new MetricsInterceptor(observer, useCases.slow(), api.methods()));
+    EarlyRefusals early =
+        new EarlyRefusals(sockets, observer, api.errors().apply(Problems.of(Refusal.OVERLOADED)));
+    interceptors.add(new MetricsInterceptor(observer, useCases.slow(), api.methods(), early));
 
     List<ServerServiceDefinition> services =
         api.services().stream()

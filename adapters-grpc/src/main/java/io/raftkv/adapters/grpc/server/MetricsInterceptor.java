@@ -14,6 +14,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.raftkv.application.admission.SlowRequests;
 import io.raftkv.application.fairness.ClientRequest;
+import io.raftkv.application.fairness.Excess;
 import io.raftkv.application.syntax.RequestIds;
 import io.raftkv.application.trace.RequestTrace;
 import java.net.InetSocketAddress;
@@ -44,9 +45,12 @@ public final class MetricsInterceptor implements ServerInterceptor {
   private final GrpcObserver observer;
   private final SlowRequests slow;
   private final MethodTable methods;
+  private final EarlyRefusals early;
   private final RequestIds ids = new RequestIds(ThreadLocalRandom.current());
 
-  MetricsInterceptor(GrpcObserver observer, SlowRequests slow, MethodTable methods) {
+  MetricsInterceptor(
+      GrpcObserver observer, SlowRequests slow, MethodTable methods, EarlyRefusals early) {
+    this.early = early;
     this.methods = methods;
     this.observer = observer;
     this.slow = slow;
@@ -93,6 +97,10 @@ public final class MetricsInterceptor implements ServerInterceptor {
             metered,
             headers,
             next);
+    Excess excess = ending.request.excess();
+    if (excess != null) {
+      early.refused(call.getAttributes(), ending.name, excess);
+    }
     return new SimpleForwardingServerCallListener<>(listener) {
       @Override
       public void onMessage(Q message) {

@@ -25,6 +25,7 @@ import io.raftkv.application.batching.EventLoops;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
@@ -115,9 +116,12 @@ final class ServerSockets {
 
   /** Closes the connection of a call at once, and drops what was not sent. */
   void disconnect(Attributes call) {
-    open.stream()
-        .filter(connection -> carries(connection, call))
-        .forEach(ServerSockets::disconnect);
+    connectionOf(call).ifPresent(ServerSockets::disconnect);
+  }
+
+  /** Searches all open connections for that of a call. */
+  Optional<Channel> connectionOf(Attributes call) {
+    return open.stream().filter(connection -> carries(connection, call)).findAny();
   }
 
   // All connections of a Unix socket have equal addresses, but each has objects of its own.

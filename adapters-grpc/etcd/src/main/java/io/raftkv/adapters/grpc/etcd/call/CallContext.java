@@ -5,12 +5,10 @@ import io.grpc.Status;
 import io.raftkv.adapters.grpc.server.CallOrigin;
 import io.raftkv.application.admission.Admission;
 import io.raftkv.application.admission.AdmissionControl;
-import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.auth.Credentials;
 import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.port.Scheduler;
 import io.raftkv.application.problem.Problem;
-import io.raftkv.application.problem.Problems;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.key.KeyRange;
@@ -151,10 +149,7 @@ public final class CallContext {
           credentials.equals(Credentials.NONE) ? EtcdErrors.NO_USER : EtcdErrors.INVALID_TOKEN;
       case FORBIDDEN -> EtcdErrors.DENIED;
       case TOO_MANY -> EtcdErrors.TOO_MANY_REQUESTS;
-      default ->
-          why.equals(Problems.of(Refusal.OVERLOADED))
-              ? EtcdErrors.TOO_MANY_REQUESTS
-              : EtcdErrors.of(why);
+      default -> EtcdErrors.of(why);
     };
   }
 

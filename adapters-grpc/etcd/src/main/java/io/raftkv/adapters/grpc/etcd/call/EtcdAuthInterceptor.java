@@ -31,10 +31,9 @@ import java.util.concurrent.CompletableFuture;
  * revisions in its headers would go back otherwise. Thread-safe.
  */
 public final class EtcdAuthInterceptor implements ServerInterceptor {
-  /** The token, as clients send it over gRPC. Over HTTP they use {@code authorization}. */
-  private static final Metadata.Key<String> TOKEN = text("token");
 
-  private static final Metadata.Key<String> NEEDS_LEADER = text("hasleader");
+  private static final Metadata.Key<String> NEEDS_LEADER =
+      Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
   private final AdmissionControl admissionControl;
   private final BoundedWait leader;
@@ -57,10 +56,6 @@ public final class EtcdAuthInterceptor implements ServerInterceptor {
     this.node = node;
     this.admissionControl = admissionControl;
     this.leader = leader;
-  }
-
-  private static Metadata.Key<String> text(String name) {
-    return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
   }
 
   @Override
@@ -174,7 +169,7 @@ public final class EtcdAuthInterceptor implements ServerInterceptor {
     if (apiKey != null) {
       return new Credentials.ApiKey(apiKey);
     }
-    String token = headers.get(TOKEN);
+    String token = headers.get(CallAdmission.TOKEN);
     if (token == null) {
       token = headers.get(CallAdmission.AUTHORIZATION);
     }

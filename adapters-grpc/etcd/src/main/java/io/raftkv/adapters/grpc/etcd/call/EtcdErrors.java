@@ -124,8 +124,11 @@ public final class EtcdErrors {
     };
   }
 
-  /** Returns the error for a problem that etcd does not have. */
+  /** Returns the error for a problem. Of those, etcd has only the overload. */
   public static Status of(Problem problem) {
+    if (problem.equals(Problems.of(Refusal.OVERLOADED))) {
+      return TOO_MANY_REQUESTS;
+    }
     Status code =
         switch (problem.kind()) {
           case INVALID, TOO_LARGE -> Status.INVALID_ARGUMENT;

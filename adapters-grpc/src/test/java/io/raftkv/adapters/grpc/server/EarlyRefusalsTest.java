@@ -1,0 +1,188 @@
+package io.raftkv.adapters.grpc.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Deadline;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.raftkv.adapters.grpc.call.UnaryResponder;
+import io.raftkv.adapters.grpc.fixture.ServedCalls;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.problem.Problems;
+import io.raftkv.protocol.v1.GetRequest;
+import io.raftkv.protocol.v1.KVGrpc;
+import io.raftkv.protocol.v1.PutRequest;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The refusals at the level of HTTP/2, as gRPC's client sees them. */
+final class EarlyRefusalsTest {
+  private static final StatusRuntimeException OVERLOADED =
+      UnaryResponder.error(Problems.of(Refusal.OVERLOADED));
+  private static final PutRequest PUT =
+      PutRequest.newBuilder()
+          .setKey(ByteString.copyFromUtf8("a"))
+          .setValue(ByteString.copyFrom(new byte[100_000]))
+          .build();
+
+  private final Queue<String> observed = new ConcurrentLinkedQueue<>();
+  private final ServerSockets sockets = new ServerSockets("test", 10);
+  private final EarlyRefusals early =
+      new EarlyRefusals(
+          sockets, (method, code, _) -> observed.add(method + " " + code), OVERLOADED);
+  private final List<ManagedChannel> channels = new ArrayList<>();
+  private final Server server;
+
+  /**
+   * Starts a server that implements no method, and reports each call as an excess of impatient
+   * calls.
+   */
+  EarlyRefusalsTest() throws IOException {
+    NettyServerBuilder builder =
+        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+            .directExecutor()
+            .addService(new KVGrpc.KVImplBase() {})
+            .intercept(
+                new ServerInterceptor() {
+                  @Override
+                  public <Q, R> ServerCall.Listener<Q> interceptCall(
+                      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+                    early.refused(
+                        call.getAttributes(), "method", left -> left < TimeUnit.HOURS.toNanos(1));
+                    return next.startCall(call, headers);
+                  }
+                });
+    sockets.addTo(builder, new GrpcServer.Port("", 0, "", false, (_, _) -> {}));
+    server = builder.build().start();
+  }
+
+  @AfterEach
+  void stop() throws InterruptedException {
+    channels.forEach(ManagedChannel::shutdownNow);
+    server.shutdownNow().awaitTermination();
+    sockets.close();
+  }
+
+  private KVGrpc.KVBlockingStub connect() {
+    channels.add(
+        NettyChannelBuilder.forAddress(server.getListenSockets().getFirst())
+            .usePlaintext()
+            .build());
+    return KVGrpc.newBlockingStub(channels.getLast()).withDeadlineAfter(1, TimeUnit.MINUTES);
+  }
+
+  private static StatusRuntimeException untilRefused(KVGrpc.KVBlockingStub kv) {
+    StatusRuntimeException error;
+    do {
+      error = assertThrows(StatusRuntimeException.class, () -> kv.put(PUT));
+    } while (error.getStatus().getCode() == Status.Code.UNIMPLEMENTED);
+    assertEquals(OVERLOADED.getMessage(), error.getMessage());
+    return error;
+  }
+
+  private static void assertPasses(Executable call) {
+    assertEquals(
+        Status.Code.UNIMPLEMENTED,
+        assertThrows(StatusRuntimeException.class, call).getStatus().getCode());
+  }
+
+  @Test
+  void aRefusalHasTheDetailsOfTheUsualErrorAndIsCounted() {
+    StatusRuntimeException error = untilRefused(connect());
+    assertEquals("UNAVAILABLE overloaded", ServedCalls.codes(error));
+    assertTrue(String.valueOf(error.getTrailers()).contains("grpc-retry-pushback-ms=200"));
+    assertEquals(List.of("method UNAVAILABLE"), List.copyOf(observed));
+  }
+
+  @Test
+  void otherConnectionsMethodsCallersAndDeadlinesPass() {
+    var kv = connect();
+    var _ = untilRefused(kv);
+    assertPasses(() -> kv.withDeadline(null).put(PUT));
+    assertPasses(() -> kv.withDeadlineAfter(2, TimeUnit.HOURS).put(PUT));
+    assertPasses(() -> kv.get(GetRequest.getDefaultInstance()));
+    for (String header : List.of("authorization", "x-api-key", "token")) {
+      assertPasses(() -> kv.withInterceptors(ServedCalls.with(header, "other")).put(PUT));
+    }
+    assertPasses(() -> connect().put(PUT));
+  }
+
+  @Test
+  void unreadBodiesLeaveTheConnectionItsWindow() {
+    var kv = connect();
+    for (int i = 0; i < 50; i++) {
+      var _ = untilRefused(kv);
+    }
+    assertPasses(() -> kv.withDeadline(null).put(PUT));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "7n, PT0.000000007S",
+    "7u, PT0.000007S",
+    "70m, PT0.07S",
+    "7S, PT7S",
+    "7M, PT7M",
+    "7H, PT7H"
+  })
+  void readsEachUnitOfATimeout(String header, Duration time) {
+    assertEquals(time.toNanos(), EarlyRefusals.nanosOf(header));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "S", "7", "7s", "1.5S", "99999999H"})
+  void anyOtherTimeoutIsEndless(String header) {
+    assertEquals(Long.MAX_VALUE, EarlyRefusals.nanosOf(header));
+  }
+
+  @Test
+  void anEndpointRefusesALastingExcessBeforeItHasARequestId() throws Exception {
+    try (ServedCalls served = new ServedCalls()) {
+      served.log.held = new CompletableFuture<>();
+      var kv = KVGrpc.newFutureStub(served.channel);
+      PutRequest put = PUT.toBuilder().setValue(PUT.getValue().substring(0, 4_000)).build();
+      Queue<Future<?>> calls = new ArrayDeque<>();
+      Deadline end = Deadline.after(30, TimeUnit.SECONDS);
+      String trailers = "";
+      while (!trailers.contains("retry-after") || trailers.contains("x-request-id")) {
+        assertFalse(end.isExpired(), trailers);
+        while (calls.size() < 200 * Runtime.getRuntime().availableProcessors()) {
+          calls.add(kv.withDeadlineAfter(400, TimeUnit.MILLISECONDS).put(put));
+        }
+        trailers =
+            String.valueOf(
+                Status.trailersFromThrowable(
+                    assertThrows(ExecutionException.class, calls.remove()::get)));
+      }
+    }
+  }
+}
