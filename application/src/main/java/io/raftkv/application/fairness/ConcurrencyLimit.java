@@ -16,6 +16,9 @@ final class ConcurrencyLimit {
   private final BooleanSupplier isBusy;
   private long limit;
   private long round;
+  private long roundNanos;
+  private long roundRequests;
+  private long roundCost;
   private long lightNanos; // the usual time of a request under a light load
 
   /**
@@ -44,23 +47,44 @@ final class ConcurrencyLimit {
   }
 
   /**
-   * Learns from a request that has ended.
+   * Learns from a request that has ended. A round lasts for a whole limit of work, because the
+   * first request to end is the quickest.
    *
    * @param wasLight whether less than the least limit was under way at its start
    * @param isWanted whether requests wait for room
    */
-  void observe(long nanos, long startRound, boolean wasLight, boolean isWanted) {
-    if (wasLight) {
-      lightNanos += (nanos - lightNanos) / (nanos < lightNanos ? 2 : 8);
+  void observe(long nanos, long cost, long startRound, boolean wasLight, boolean isWanted) {
+    if (wasLight && !isWanted) {
+      learnLight(nanos);
     }
     if (startRound != round || (limit == least && !isWanted)) {
       return;
     }
-    round++;
-    if (nanos > DELAY_NANOS && (nanos > DELAY_NANOS + 2 * lightNanos || isBusy.getAsBoolean())) {
-      limit = Math.max(least, limit / 4 * 3);
-    } else if (isWanted) {
-      limit = Math.min(most, limit / 2 * 3);
+    roundNanos += nanos;
+    roundRequests++;
+    roundCost += cost;
+    if (roundCost >= limit) {
+      adjust(roundNanos / roundRequests, isWanted);
+      round++;
+      roundNanos = 0;
+      roundRequests = 0;
+      roundCost = 0;
     }
+  }
+
+  private void adjust(long nanos, boolean isWanted) {
+    if (limit == least) { // only once a round, since a shortage of CPU time is noticed late
+      learnLight(nanos);
+    }
+    long allowed = DELAY_NANOS + (isBusy.getAsBoolean() ? 0 : 2 * lightNanos);
+    if (nanos > allowed) {
+      limit = Math.max(least, nanos > 2 * allowed ? limit / 2 : limit / 4 * 3);
+    } else if (isWanted) {
+      limit = Math.min(most, nanos < allowed / 2 ? limit * 2 : limit / 2 * 3);
+    }
+  }
+
+  private void learnLight(long nanos) {
+    lightNanos += lightNanos == 0 ? nanos : (nanos - lightNanos) / (nanos < lightNanos ? 2 : 8);
   }
 }

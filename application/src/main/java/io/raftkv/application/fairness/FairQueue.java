@@ -264,7 +264,7 @@ final class FairQueue {
         flow.addUnderWay(-work.cost);
       }
       if (wasServed) {
-        limit.observe(now - work.began, work.round, work.wasLight, waiting.bytes() > 0);
+        limit.observe(now - work.began, work.cost, work.round, work.wasLight, waiting.bytes() > 0);
       }
       if (waiting.bytes() == 0) {
         return;
