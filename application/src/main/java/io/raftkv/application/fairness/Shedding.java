@@ -16,8 +16,11 @@ final class Shedding {
   private static final long AVERAGED_NANOS = AVERAGED_TICKS * FairQueue.TICK.toNanos();
   private static final int CALM_TICKS = 10;
 
-  /** The part of its longest wait that a new request may expect to wait. */
-  private static final double WAIT_SHARE = 0.5;
+  /**
+   * The part of its longest wait that a new request may expect to wait. The garbage collector
+   * copies what waits.
+   */
+  private static final double WAIT_SHARE = 0.25;
 
   /** The size of the last refused request of each method. */
   private final Map<String, Long> refusedBytes = new HashMap<>();

@@ -240,7 +240,7 @@ final class FairQueueTest {
     greedy.offer(10, 2_000, lag);
     assertEquals(2_000_000, greedy.served);
     assertTrue(greedy.refused < 200, greedy.refused + " of 18,000 were refused after reading");
-    assertTrue(greedy.longestMillis < 400, greedy.longestMillis + " ms");
+    assertTrue(greedy.longestMillis < 275, greedy.longestMillis + " ms");
   }
 
   @Test
