@@ -36,7 +36,7 @@ final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
     connection.attr(SLOT).set(slot);
     open.add(connection);
     var _ = connection.closeFuture().addListener(_ -> open.remove(connection));
-    connection.pipeline().addLast(new FirstBytes(slot));
+    connection.pipeline().addLast(new FirstBytes(slot), StreamResets.installer());
     context.fireChannelRead(accepted);
   }
 
