@@ -20,6 +20,7 @@ final class ConcurrencyLimit {
   private long roundRequests;
   private long roundCost;
   private long lightNanos; // the usual time of a request under a light load
+  private long quickestNanos = Long.MAX_VALUE; // no flood raises it, so it shows the distance
 
   /**
    * Creates a limit at its least value.
@@ -54,7 +55,9 @@ final class ConcurrencyLimit {
    * @param isWanted whether requests wait for room
    */
   void observe(long nanos, long cost, long startRound, boolean wasLight, boolean isWanted) {
+    quickestNanos = Math.min(quickestNanos, nanos);
     if (wasLight && !isWanted) {
+      quickestNanos += (nanos - quickestNanos) / 8;
       learnLight(nanos);
     }
     if (startRound != round || (limit == least && !isWanted)) {
@@ -76,7 +79,10 @@ final class ConcurrencyLimit {
     if (limit == least) { // only once a round, since a shortage of CPU time is noticed late
       learnLight(nanos);
     }
-    long allowed = DELAY_NANOS + (isBusy.getAsBoolean() ? 0 : 2 * lightNanos);
+    long allowed =
+        isBusy.getAsBoolean()
+            ? Math.max(DELAY_NANOS, 2 * quickestNanos)
+            : DELAY_NANOS + 2 * lightNanos;
     if (nanos > allowed) {
       limit = Math.max(least, nanos > 2 * allowed ? limit / 2 : limit / 4 * 3);
     } else if (isWanted) {

@@ -51,4 +51,12 @@ final class ConcurrencyLimitTest {
     assertEquals(1_024, flood(4, _ -> 100 * MILLI));
     assertEquals(512, flood(1, _ -> 500 * MILLI));
   }
+
+  @Test
+  void aBusyNodeStillAllowsForTheDistance() {
+    calm(MILLI);
+    calm(50 * MILLI);
+    isBusy = true;
+    assertTrue(flood(10, at -> (50 + at / 10) * MILLI) > 10 * LEAST);
+  }
 }
