@@ -31,13 +31,30 @@ import org.jspecify.annotations.Nullable;
 final class EarlyRefusals {
   private static final int KINDS_MAX = 8;
   private static final long IDLE_SECONDS = 1;
+  private static final Map<Character, TimeUnit> UNITS =
+      Map.of(
+          'n',
+          TimeUnit.NANOSECONDS,
+          'u',
+          TimeUnit.MICROSECONDS,
+          'm',
+          TimeUnit.MILLISECONDS,
+          'S',
+          TimeUnit.SECONDS,
+          'M',
+          TimeUnit.MINUTES,
+          'H',
+          TimeUnit.HOURS);
   private static final AsciiString TIMEOUT = AsciiString.of("grpc-timeout");
   private static final AsciiString AUTHORIZATION =
       AsciiString.of(CallAdmission.AUTHORIZATION.name());
   private static final AsciiString API_KEY = AsciiString.of(CallAdmission.API_KEY.name());
   private static final AsciiString TOKEN = AsciiString.of(CallAdmission.TOKEN.name());
 
-  /** By the attributes of a connection. Those of a Unix socket's connections are equal. */
+  /**
+   * The filters by the attributes of their connections. Those of a Unix socket's connections are
+   * equal.
+   */
   private final Map<Attributes, Filter> filters =
       Collections.synchronizedMap(new IdentityHashMap<>());
 
@@ -46,7 +63,7 @@ final class EarlyRefusals {
   private final String code;
   private final Http2Headers response;
 
-  /** Calls of one kind have the same method and the same caller. */
+  /** The method and the caller that calls have in common. */
   private record Kind(@Nullable CharSequence path, List<List<CharSequence>> credentials) {
     static Kind of(Http2Headers headers) {
       return new Kind(
@@ -111,11 +128,9 @@ final class EarlyRefusals {
       return Long.MAX_VALUE;
     }
     int digits = timeout.length() - 1;
-    int unit = "numSMH".indexOf(timeout.charAt(digits));
+    TimeUnit unit = UNITS.get(timeout.charAt(digits));
     try {
-      return unit < 0
-          ? Long.MAX_VALUE
-          : TimeUnit.values()[unit].toNanos(Long.parseLong(timeout, 0, digits, 10));
+      return unit == null ? Long.MAX_VALUE : unit.toNanos(Long.parseLong(timeout, 0, digits, 10));
     } catch (NumberFormatException malformed) {
       return Long.MAX_VALUE;
     }

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * for flow control. Such streams would add up to the connection's limit. For one event loop.
  */
 final class StreamResets extends Http2ConnectionAdapter {
-  /** Most clients end their streams themselves in this time. */
+  /** The time in which most clients end their streams themselves. */
   private static final long DELAY_MILLIS = 100;
 
   private final ChannelHandlerContext context;
