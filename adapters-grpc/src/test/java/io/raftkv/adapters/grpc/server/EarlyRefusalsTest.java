@@ -46,7 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The refusals at the level of HTTP/2, as gRPC's client sees them. */
 final class EarlyRefusalsTest {
-  private static final StatusRuntimeException OVERLOADED =
+  private final StatusRuntimeException overloaded =
       UnaryResponder.error(Problems.of(Refusal.OVERLOADED));
   private static final PutRequest PUT =
       PutRequest.newBuilder()
@@ -58,7 +58,7 @@ final class EarlyRefusalsTest {
   private final ServerSockets sockets = new ServerSockets("test", 10);
   private final EarlyRefusals early =
       new EarlyRefusals(
-          sockets, (method, code, _) -> observed.add(method + " " + code), OVERLOADED);
+          sockets, (method, code, _) -> observed.add(method + " " + code), overloaded);
   private final List<ManagedChannel> channels = new ArrayList<>();
   private final Server server;
 
@@ -100,12 +100,12 @@ final class EarlyRefusalsTest {
     return KVGrpc.newBlockingStub(channels.getLast()).withDeadlineAfter(1, TimeUnit.MINUTES);
   }
 
-  private static StatusRuntimeException untilRefused(KVGrpc.KVBlockingStub kv) {
+  private StatusRuntimeException untilRefused(KVGrpc.KVBlockingStub kv) {
     StatusRuntimeException error;
     do {
       error = assertThrows(StatusRuntimeException.class, () -> kv.put(PUT));
     } while (error.getStatus().getCode() == Status.Code.UNIMPLEMENTED);
-    assertEquals(OVERLOADED.getMessage(), error.getMessage());
+    assertEquals(overloaded.getMessage(), error.getMessage());
     return error;
   }
 
