@@ -2,15 +2,14 @@ package io.raftkv.adapters.raft;
 
 import io.raftkv.adapters.raft.log.BatchReader;
 import io.raftkv.adapters.raft.log.ConfigurationFile;
-import io.raftkv.adapters.raft.log.FlushMark;
 import io.raftkv.adapters.raft.log.LogRewrite;
 import io.raftkv.adapters.raft.log.LogScan;
-import io.raftkv.adapters.raft.log.LoneLog;
-import io.raftkv.adapters.raft.log.VoteFile;
+import io.raftkv.adapters.raft.log.StoredLog;
 import io.raftkv.adapters.raft.member.Member;
 import io.raftkv.adapters.raft.member.MemberFile;
 import io.raftkv.adapters.raft.support.DurableFiles;
 import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.Stored;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.log.BatchCipher;
 import io.raftkv.application.port.log.BatchCodec;
@@ -73,9 +72,16 @@ public final class OfflineRaftMember implements OfflineMember {
       String[] logs = raftFolder.toFile().list();
       return logs != null && logs.length > 0;
     }
-    return !member.pending()
-        && Files.notExists(presentLog(member).resolve(VoteFile.NAME))
-        && !ConfigurationFile.hasPeers(presentLog(member));
+    try {
+      return stored().isLost();
+    } catch (IOException unknown) {
+      return false; // the caller would delete the files
+    }
+  }
+
+  private StoredLog stored() throws IOException {
+    Member member = member();
+    return StoredLog.read(presentLog(member), member, file.impliesFlushMark(), -1);
   }
 
   private Member member() throws IOException {
@@ -129,7 +135,7 @@ public final class OfflineRaftMember implements OfflineMember {
     if (!Files.isDirectory(folder)) {
       return new Log.Missing(folder.toString());
     }
-    long acknowledged = FlushMark.acknowledged(folder);
+    long acknowledged = stored().acknowledged();
     BatchReader reader = new BatchReader(codec, cipher, after, batches);
     return switch (reader.read(folder)) {
       case LogScan.Result.Damaged(String what) -> new Log.Damaged(what);
@@ -149,8 +155,6 @@ public final class OfflineRaftMember implements OfflineMember {
   @Override
   public @Nullable String rejectionReason() throws IOException {
     Member member = member();
-    Path log = log(group(member));
-    VoteFile vote = new VoteFile(log);
     if (member.removed()) {
       return "this node was removed from its cluster, and stays out";
     }
@@ -159,36 +163,38 @@ public final class OfflineRaftMember implements OfflineMember {
           + aside(member)
           + " by a recovery that was interrupted; run raftkv recover --force-new-cluster again";
     }
-    if (!vote.exists() && !ConfigurationFile.hasPeers(log)) {
-      return member.pending() ? null : "the log of this node is missing in " + log;
+    StoredLog log = stored();
+    if (log.isLost()) {
+      return "the log of this node is missing in " + log.folder();
     }
-    String lostVote = lostVote(log);
-    return lostVote != null && ConfigurationFile.hasPeers(log)
+    String lostVote = log.isUnfinished() ? null : log.lostVoteReason();
+    return lostVote != null && log.hasPeers()
         ? lostVote + "; but if all other members run, the start repairs that"
         : lostVote;
   }
 
-  private static @Nullable String lostVote(Path log) throws IOException {
-    return new VoteFile(log).rejectionReason(new LogScan(log).lastEntry(0).term());
-  }
-
   @Override
   public List<String> damagedFiles() throws IOException {
-    Member member = member();
-    Path log = presentLog(member);
-    return member.pending()
+    StoredLog log = stored();
+    return log.isUnfinished()
         ? List.of()
-        : Stream.of(lostVote(log), ConfigurationFile.damage(log)).filter(Objects::nonNull).toList();
+        : Stream.of(log.lostVoteReason(), damage(log.members()), damage(log.mark()))
+            .filter(Objects::nonNull)
+            .toList();
+  }
+
+  private static @Nullable String damage(Stored<?> part) {
+    return part instanceof Stored.Damaged<?>(String why) ? why : null;
   }
 
   @Override
   public @Nullable String incompleteLogReason(long end) throws IOException {
-    return LoneLog.incompleteReason(member(), presentLog(member()), end);
+    return stored().incompleteReason(end);
   }
 
   @Override
   public boolean hasPeers() throws IOException {
-    return ConfigurationFile.hasPeers(presentLog(member()));
+    return stored().hasPeers();
   }
 
   @Override
@@ -219,7 +225,7 @@ public final class OfflineRaftMember implements OfflineMember {
     Member member = member();
     return !member.removed()
         && member.peers().isEmpty()
-        && ConfigurationFile.namesOnly(log(group(member)), nodeId);
+        && new ConfigurationFile(log(group(member))).namesOnly(nodeId);
   }
 
   /** Moves the identity of a node that {@link #isNew} aside, with the beginnings of its log. */

@@ -117,7 +117,8 @@ final class OfflineRaftMemberTest {
 
   private Path fill(LogBytes segment) throws IOException {
     file.write(MEMBER);
-    Files.writeString(log.resolve("raft-meta"), "term=2");
+    Files.writeString(log.resolve("raft-meta"), "term=2\nvotedFor=\n");
+    FlushMark.storeLimit(log, LogPosition.NONE);
     return Files.write(log.resolve("log_inprogress_0"), segment.bytes());
   }
 
@@ -169,7 +170,7 @@ final class OfflineRaftMemberTest {
   @Test
   void voteOlderThanTheLogIsRejected() throws IOException {
     fill(segment());
-    Files.writeString(log.resolve("raft-meta"), "term=1");
+    Files.writeString(log.resolve("raft-meta"), "term=1\nvotedFor=\n");
     assertTrue(String.valueOf(node.rejectionReason()).contains("is of term 1"));
   }
 

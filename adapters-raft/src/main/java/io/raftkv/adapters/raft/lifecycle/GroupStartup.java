@@ -17,7 +17,6 @@ import io.raftkv.application.port.log.LogStart;
 import io.raftkv.application.port.log.SnapshotStore;
 import io.raftkv.domain.hash.AppliedState;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -76,7 +75,7 @@ public final class GroupStartup {
       identity.markClusterNamed();
     }
     Member stored = identity.read();
-    if (stored != null && ConfigurationFile.hasPeers(options.logFolder(stored.clusterId()))) {
+    if (stored != null && new ConfigurationFile(options.logFolder(stored.clusterId())).hasPeers()) {
       ports.snapshots().allowMissingValues();
     }
     AppliedState snapshot;
@@ -92,7 +91,7 @@ public final class GroupStartup {
     if (known != null && known.incarnation().wasAdmitted() && !known.joined()) {
       joinState.joinAsNewMember(); // a leader was about to admit it
     }
-    StartCheck.Decision decision = decide(known, snapshot, ports.snapshots().skipped());
+    StartCheck.Decision decision = decide(snapshot, ports.snapshots().skipped());
     supervisor.prepare(ports);
     long torn = 0;
     String refusal = null;
@@ -100,11 +99,10 @@ public final class GroupStartup {
       case StartCheck.Decision.Refused(String reason) -> refusal = reason;
       case StartCheck.Decision.Damaged damaged -> refusal = damaged.what() + StartCheck.REJOIN_HINT;
       case StartCheck.Decision.Resume resume -> {
-        torn = resume.tornBytes();
-        refusal = probe.otherClusterReason(resume.member(), options.startMode());
+        refusal = probe.otherClusterReason(resume.log().member(), options.startMode());
         if (refusal == null) {
           ports.snapshots().confirmStart();
-          supervisor.resume(resume);
+          torn = supervisor.resume(resume);
           voteRecovery.check(); // a lone node can decide at once
         }
       }
@@ -127,50 +125,25 @@ public final class GroupStartup {
 
   /** Returns what the node is to do, after a repair of its files if they need one. */
   private StartCheck.Decision decide(
-      @Nullable Member known, @Nullable AppliedState snapshot, List<SnapshotStore.Skipped> skipped)
-      throws IOException {
-    if (known != null && !skipped.isEmpty() && !canReplace(known, skipped.getFirst(), snapshot)) {
-      return new StartCheck.Decision.Refused(
-          skipped.getFirst().reason()
-              + "; the log cannot replace it, and nothing was changed: bring the files back, replace this node, or restore a backup");
-    }
+      @Nullable AppliedState snapshot, List<SnapshotStore.Skipped> skipped) throws IOException {
     StartCheck check = new StartCheck(options, identity);
-    StartCheck.Decision decision = check.decide(known, identity.incarnation(), snapshot);
-    if (known == null || !(decision instanceof StartCheck.Decision.Damaged damaged)) {
+    StartCheck.Decision decision =
+        check.decide(StoredReplica.read(options, identity, snapshot, skipped));
+    if (!(decision instanceof StartCheck.Decision.Damaged damaged)) {
       return decision;
     }
-    String obstacle = new ReplicaRepair(options, probe, known).run(damaged);
+    String obstacle = new ReplicaRepair(options, probe, damaged).run();
     if (obstacle == null) {
-      return check.decide(known, identity.incarnation(), snapshot);
+      return check.decide(StoredReplica.read(options, identity, snapshot, List.of()));
     }
     return new StartCheck.Decision.Refused(
         (skipped.isEmpty() ? "" : skipped.getFirst().reason() + "; ")
             + damaged.what()
             + "; nothing was changed, since "
             + obstacle
-            + (ConfigurationFile.hasPeers(options.logFolder(known.clusterId()))
+            + (damaged.log().hasPeers()
                 ? StartCheck.REJOIN_HINT
                 : ": bring the files back, replace this node, or restore a backup"));
-  }
-
-  /**
-   * Returns whether the log, or else another member, has the entries from the loaded snapshot to a
-   * skipped one.
-   */
-  private boolean canReplace(
-      Member known, SnapshotStore.Skipped skipped, @Nullable AppliedState loaded)
-      throws IOException {
-    Path log = options.logFolder(known.clusterId());
-    if (ConfigurationFile.hasPeers(log)) {
-      return true;
-    }
-    long next = loaded == null ? 0 : loaded.appliedIndex() + 1;
-    long required = skipped.index();
-    return switch (new LogScan(log).run()) {
-      case LogScan.Result.Sound sound -> sound.first() <= next && sound.last() >= required;
-      case LogScan.Result.Torn torn -> torn.first() <= next && torn.last() >= required;
-      case LogScan.Result.Damaged _ -> false;
-    };
   }
 
   private boolean isNamed() {
@@ -192,6 +165,9 @@ public final class GroupStartup {
   private @Nullable String createCluster(
       Member member, Map<String, String> members, boolean again, boolean hasData)
       throws IOException {
+    if (again) {
+      LogScan.removeUnfinished(options.logFolder(member.clusterId()));
+    }
     if (hasData) {
       joinState.setClusterToCreate(member.clusterId()); // before another node can ask
     }

@@ -1,17 +1,15 @@
 package io.raftkv.adapters.raft.lifecycle;
 
-import io.raftkv.adapters.raft.log.ConfigurationFile;
 import io.raftkv.adapters.raft.log.DroppedLog;
-import io.raftkv.adapters.raft.log.FlushMark;
 import io.raftkv.adapters.raft.log.LogPosition;
-import io.raftkv.adapters.raft.log.LogScan;
+import io.raftkv.adapters.raft.log.StoredLog;
 import io.raftkv.adapters.raft.log.VoteFile;
 import io.raftkv.adapters.raft.member.Member;
 import io.raftkv.adapters.raft.message.PeerStatus;
 import io.raftkv.adapters.raft.options.RaftOptions;
+import io.raftkv.application.port.Stored;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -28,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>Entries: some member's log must reach the last entry that this node may have acknowledged.
- *       The node then drops its log, and is a follower whose log has lost its end.
+ *       The node then moves its log aside, and is a follower whose log has lost its end.
  *   <li>The vote: all members must answer, since any of them may have got it. The node then takes
  *       their highest term, and gives no vote in that term.
  * </ul>
@@ -44,27 +42,28 @@ final class ReplicaRepair {
 
   private final PeerProbe probe;
   private final Member member;
-  private final Path log;
-  private final Map<String, String> members;
+  private final StartCheck.Decision.Damaged damage;
   private final Duration timeout;
 
-  ReplicaRepair(RaftOptions options, PeerProbe probe, Member member) {
+  ReplicaRepair(RaftOptions options, PeerProbe probe, StartCheck.Decision.Damaged damage) {
     this.probe = probe;
-    this.member = member;
-    log = options.logFolder(member.clusterId());
-    members = ConfigurationFile.members(log);
+    this.damage = damage;
+    member = damage.log().member();
     // The host of a shard tries again by itself.
     timeout = options.electionTimeout().multipliedBy(options.isFirst() ? TIMEOUTS : 0);
   }
 
   /** Repairs the files. Returns why that is not possible now, or null. Blocks. */
-  @Nullable String run(StartCheck.Decision.Damaged damage) throws IOException {
-    if (members.size() <= 1) {
+  @Nullable String run() throws IOException {
+    StoredLog log = damage.log();
+    if (!log.hasPeers()) {
       return "no other member is known to have a copy";
     }
-    VoteFile vote = new VoteFile(log);
-    LogPosition last = new LogScan(log).lastEntry(Math.max(0, vote.term()));
-    LogPosition missing = FlushMark.missing(log, last);
+    LogPosition last = log.last();
+    if (last.term() == 0 && last.index() >= 0 && log.vote() instanceof Stored.Valid(Long term)) {
+      last = new LogPosition(term, last.index()); // the latest term that the entry may have
+    }
+    LogPosition missing = log.missing(last);
     boolean needsAll = damage.hasLostVote() || missing.isUnknown();
     LogPosition acknowledged = missing.isUnknown() ? last : last.orLater(missing);
     LogPosition needed = damage.hasLostEntries() ? acknowledged : LogPosition.NONE;
@@ -81,10 +80,10 @@ final class ReplicaRepair {
     LOG.error("{}; repairing that with the other members' data. Check the disk", damage.what());
     if (damage.hasLostVote()) { // first, since only the entries may show that the vote is too old
       long term = reports.values().stream().mapToLong(PeerStatus::term).reduce(0, Math::max);
-      vote.replace(Math.max(term, last.term()), member.nodeId());
+      new VoteFile(log.folder()).replace(Math.max(term, last.term()), member.nodeId());
     }
     if (damage.hasLostEntries()) {
-      new DroppedLog(log).drop(needsAll ? longestLog(reports) : needed);
+      new DroppedLog(log.folder()).drop(needsAll ? longestLog(reports) : needed);
     }
     return null;
   }
@@ -93,7 +92,7 @@ final class ReplicaRepair {
   private Map<String, PeerStatus> reports() {
     Map<String, PeerStatus> reports = new HashMap<>();
     probe
-        .probe(member, members)
+        .probe(member, damage.log().addresses())
         .responses()
         .forEach(
             (name, response) -> {

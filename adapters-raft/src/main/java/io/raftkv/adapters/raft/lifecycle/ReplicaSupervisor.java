@@ -21,10 +21,12 @@ import io.raftkv.adapters.raft.replica.ReplicaPorts;
 import io.raftkv.adapters.raft.support.PrivateFolder;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.port.log.SnapshotStore;
+import io.raftkv.domain.hash.AppliedState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
@@ -91,10 +93,14 @@ public final class ReplicaSupervisor {
     ports = with;
   }
 
-  /** Opens the replica with the log that is in the folder. */
-  synchronized void resume(StartCheck.Decision.Resume decision) throws IOException {
+  /** Opens the replica with the log in the folder. Returns the bytes that were cut off its end. */
+  synchronized long resume(StartCheck.Decision.Resume decision) throws IOException {
+    AppliedState snapshot = snapshots.newest();
+    long torn = LogPreparation.run(decision, snapshot == null ? -1 : snapshot.appliedIndex());
     limit.require(decision.required());
-    open(decision.member().clusterId(), decision.members(), decision.end());
+    open(decision.log().member().clusterId(), decision.members(), decision.end());
+    identity.noteFlushMark();
+    return torn;
   }
 
   /** Opens the replica without a log, so that other nodes can reach this one. */
@@ -303,9 +309,9 @@ public final class ReplicaSupervisor {
       return;
     }
     switch (new StartCheck(options, identity)
-        .decide(member, member.incarnation(), snapshots.newest())) {
+        .decide(StoredReplica.read(options, identity, snapshots.newest(), List.of()))) {
       case StartCheck.Decision.Resume same -> {
-        resume(same);
+        var _ = resume(same);
         serveAgain();
       }
       case StartCheck.Decision.Refused(String reason) -> {

@@ -1,42 +1,29 @@
 package io.raftkv.adapters.raft.lifecycle;
 
-import io.raftkv.adapters.raft.log.ConfigurationFile;
-import io.raftkv.adapters.raft.log.DroppedLog;
-import io.raftkv.adapters.raft.log.FlushMark;
 import io.raftkv.adapters.raft.log.LogPosition;
 import io.raftkv.adapters.raft.log.LogScan;
-import io.raftkv.adapters.raft.log.LoneLog;
-import io.raftkv.adapters.raft.log.VoteFile;
+import io.raftkv.adapters.raft.log.StoredLog;
 import io.raftkv.adapters.raft.member.Incarnation;
 import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.member.Member;
 import io.raftkv.adapters.raft.options.RaftOptions;
 import io.raftkv.adapters.raft.options.StartMode;
+import io.raftkv.application.port.log.SnapshotStore;
 import io.raftkv.domain.hash.AppliedState;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessMode;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.stream.Stream;
-import org.apache.logging.log4j.LogManager;
-import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides from a node's folders and settings whether its replica resumes, bootstraps a cluster or
  * waits to join. It refuses a start, with the reason, if they do not fit together. Nothing is ever
- * created over existing data.
+ * created over existing data. The decision is a pure function, which reads and changes no file.
  */
 final class StartCheck {
-  private static final Logger LOG = LogManager.getLogger(StartCheck.class);
-
   static final String REJOIN_HINT =
       "; to continue with the data of the other nodes, remove this node from the cluster, move"
           + " its folders away and start it with raft.join_addr";
@@ -60,23 +47,24 @@ final class StartCheck {
      * @param hasLostEntries whether the log is damaged, or does not continue the snapshot
      * @param hasLostVote whether the node's term and vote cannot be trusted
      */
-    record Damaged(String what, boolean hasLostEntries, boolean hasLostVote) implements Decision {}
+    record Damaged(StoredLog log, String what, boolean hasLostEntries, boolean hasLostVote)
+        implements Decision {}
 
     /**
      * The node opens the log that it has.
      *
-     * @param tornBytes the number of bytes that were cut off the end of the log
      * @param end the last entry that the node has, in its log or in a snapshot
      * @param required the last entry that this node has acknowledged, if its log has lost its end;
      *     {@link LogPosition#NONE} if nothing is missing
+     * @param isDropped whether the log may name former members until it has that entry
      * @param members the initial members of the cluster if the log does not name them yet; else
      *     empty
      */
     record Resume(
-        Member member,
-        long tornBytes,
+        StoredLog log,
         LogPosition end,
         LogPosition required,
+        boolean isDropped,
         Map<String, String> members)
         implements Decision {
       public Resume {
@@ -95,30 +83,16 @@ final class StartCheck {
     record AwaitAdmission() implements Decision {}
   }
 
-  /**
-   * Returns what the node is to do.
-   *
-   * @param known the identity stored in the data folder; null if there is none
-   * @param fresh the incarnation of a new node
-   * @param snapshot the state in the newest snapshot; null if there is none
-   */
-  Decision decide(@Nullable Member known, Incarnation fresh, @Nullable AppliedState snapshot)
-      throws IOException {
-    requireAccess(options.raftFolder());
-    return known == null ? decideForNewNode(fresh, snapshot) : decideForKnownNode(known, snapshot);
+  /** Returns what the node is to do. */
+  Decision decide(StoredReplica stored) {
+    StoredLog log = stored.log();
+    return log == null
+        ? decideForNewNode(stored.foreignLogs(), stored.snapshot())
+        : decideForKnownNode(log, stored);
   }
 
-  /** Fails if a folder is closed to this process. Its files would otherwise seem to be lost. */
-  private static void requireAccess(Path folder) throws IOException {
-    try {
-      folder.getFileSystem().provider().checkAccess(folder, AccessMode.READ, AccessMode.WRITE);
-    } catch (NoSuchFileException e) {
-      // The caller decides what a missing folder means.
-    }
-  }
-
-  private Decision decideForKnownNode(Member member, @Nullable AppliedState snapshot)
-      throws IOException {
+  private Decision decideForKnownNode(StoredLog log, StoredReplica stored) {
+    Member member = log.member();
     if (!member.nodeId().equals(identity.nodeId())) {
       return new Decision.Refused(
           options.memberFile()
@@ -137,138 +111,84 @@ final class StartCheck {
               + " been permanently removed from the cluster); to let it join again, move its"
               + " folders away and start it with raft.join_addr");
     }
-    Path log = options.logFolder(member.clusterId());
-    requireAccess(log);
-    if (!new VoteFile(log).exists() && !ConfigurationFile.hasPeers(log)) {
-      if (!member.pending()) {
-        return new Decision.Refused(
-            "the log of this node is missing in " + log + ", and others rely on it" + REJOIN_HINT);
-      }
-      deleteFolder(options.raftFolder().resolve(member.clusterId().toString()));
+    AppliedState snapshot = stored.snapshot();
+    String lostEntries = lostEntriesReason(log, snapshot == null ? -1 : snapshot.appliedIndex());
+    SnapshotStore.Skipped skipped = stored.skipped().isEmpty() ? null : stored.skipped().getFirst();
+    if (skipped != null
+        && !log.hasPeers()
+        && (lostEntries != null || log.last().index() < skipped.index())) {
+      return new Decision.Refused(
+          skipped.reason()
+              + "; the log cannot replace it, and nothing was changed: bring the files back, replace this node, or restore a backup");
+    }
+    if (log.isLost()) {
+      return new Decision.Refused(
+          "the log of this node is missing in "
+              + log.folder()
+              + ", and others rely on it"
+              + REJOIN_HINT);
+    }
+    if (log.isUnfinished()) {
       return options.startMode() instanceof StartMode.Join || member.incarnation().wasAdmitted()
           ? new Decision.Create(member, Map.of())
           : new Decision.Create(member, membersOf(options.startMode()));
     }
-    return checkLog(member, log, snapshot);
+    String lostVote = log.lostVoteReason();
+    String damage = lostEntries == null ? lostVote : lostEntries;
+    return damage == null
+        ? resume(log, snapshot)
+        : new Decision.Damaged(log, damage, lostEntries != null, lostVote != null);
   }
 
-  private Decision checkLog(Member member, Path log, @Nullable AppliedState snapshot)
-      throws IOException {
-    long covered = snapshot == null ? -1 : snapshot.appliedIndex();
-    LogScan scan = new LogScan(log);
-    LogScan.Result whole = scan.run();
-    LogScan.Result needed =
-        whole instanceof LogScan.Result.Damaged ? scan.runAfter(covered) : whole;
-    long first;
-    LogPosition last;
-    switch (needed) {
-      case LogScan.Result.Damaged(String what) -> {
-        return entriesLost(what, log);
-      }
-      case LogScan.Result.Sound sound -> {
-        first = sound.first();
-        last = new LogPosition(sound.lastTerm(), sound.last());
-      }
-      case LogScan.Result.Torn torn -> {
-        first = torn.first();
-        last = new LogPosition(torn.lastTerm(), torn.last());
-      }
-    }
-    if (first > covered + 1) {
-      return entriesLost(
-          "entries %d to %d are neither in a snapshot nor in %s"
-              .formatted(covered + 1, first - 1, log),
-          log);
-    }
-    String lostVote = new VoteFile(log).rejectionReason(last.term());
-    if (lostVote != null) {
-      return new Decision.Damaged(lostVote, false, true);
-    }
+  /** Returns why the log does not continue the snapshot that ends with this entry, or null. */
+  private static @Nullable String lostEntriesReason(StoredLog log, long covered) {
+    return switch (log.entries()) {
+      case LogScan.Result.Damaged(String what) -> what;
+      case LogScan.Result.Sound sound -> gapReason(log, covered, sound.first());
+      case LogScan.Result.Torn torn -> gapReason(log, covered, torn.first());
+    };
+  }
+
+  private static @Nullable String gapReason(StoredLog log, long covered, long first) {
+    return first > covered + 1
+        ? "entries %d to %d are neither in a snapshot nor in %s"
+            .formatted(covered + 1, first - 1, log.folder())
+        : null;
+  }
+
+  /** Decides for a log that is sound up to its last entry, but may once have had more entries. */
+  private Decision resume(StoredLog log, @Nullable AppliedState snapshot) {
     LogPosition end =
-        snapshot != null && covered > last.index()
-            ? new LogPosition(snapshot.appliedTerm(), covered)
-            : last;
-    String incomplete = LoneLog.incompleteReason(member, log, end.index());
+        snapshot != null && snapshot.appliedIndex() > log.last().index()
+            ? new LogPosition(snapshot.appliedTerm(), snapshot.appliedIndex())
+            : log.last();
+    String incomplete = log.incompleteReason(end.index());
     if (incomplete != null) {
       return new Decision.Refused(incomplete);
     }
-    if (whole instanceof LogScan.Result.Damaged(String what)) {
-      LOG.error("{}; removing the segments that the snapshot has replaced", what);
-      LogScan.removeUpTo(log, covered);
-    }
-    return resume(
-        member, log, last, end, snapshot, needed instanceof LogScan.Result.Torn torn ? torn : null);
-  }
-
-  private static Decision entriesLost(String what, Path log) throws IOException {
-    long lastTerm = new LogScan(log).lastEntry(0).term();
-    return new Decision.Damaged(what, true, new VoteFile(log).rejectionReason(lastTerm) != null);
-  }
-
-  /**
-   * Decides for a log that is sound up to its last entry, but may once have had more entries.
-   *
-   * @param end the last entry that the node has, in its log or in the snapshot
-   */
-  private Decision resume(
-      Member member,
-      Path log,
-      LogPosition last,
-      LogPosition end,
-      @Nullable AppliedState snapshot,
-      LogScan.Result.@Nullable Torn torn)
-      throws IOException {
-    LogPosition required = FlushMark.missing(log, end);
-    DroppedLog dropped = new DroppedLog(log);
-    if (required.equals(LogPosition.NONE)) {
-      dropped.unmark();
-    } else if (mayHaveLostMembers(member, log, end)) {
-      dropped.mark();
-    }
-    long bytes = torn == null ? 0 : Files.size(torn.file()) - torn.length();
-    if (required.isUnknown()) {
-      LOG.warn(
-          "{} was restored from a copy, which may lack writes that this node has acknowledged."
-              + " The node neither votes nor leads until the other nodes have reported what it"
-              + " lacks",
-          log);
-    } else if (!required.equals(LogPosition.NONE)) {
-      LOG.error(
-          "{} ends with {}, but this node had acknowledged {}: the end of the log is damaged or"
-              + " lost. Until the node has those entries again, it does not lead, and votes only"
-              + " for a node that has them",
-          log,
-          end,
-          required);
-    } else if (torn != null) {
-      LOG.warn("{}: cut off a write that was never acknowledged", torn.file());
-    }
-    if (torn != null) {
-      LogScan.cut(torn);
-    }
-    if (end.index() > last.index()) {
-      // Ratis drops only the closed segments before a snapshot, and could add nothing to the rest.
-      LogScan.closeOpenSegment(log, last.index());
-    }
+    LogPosition required = log.missing(end);
+    boolean isDropped = !required.equals(LogPosition.NONE) && mayHaveLostMembers(log, end);
     return new Decision.Resume(
-        member,
-        bytes,
+        log,
         end,
         required,
-        lacksMembers(member, log, end, snapshot) ? initialMembers(options.startMode()) : Map.of());
+        isDropped,
+        !isDropped && lacksMembers(log.member(), end, snapshot)
+            ? initialMembers(options.startMode())
+            : Map.of());
   }
 
   /** Returns whether a log that has lost its end may name fewer members than the node has known. */
-  private static boolean mayHaveLostMembers(Member member, Path log, LogPosition end) {
-    Map<String, String> stored = ConfigurationFile.members(log);
-    return (end.index() < 0 && stored.size() > 1)
-        || !stored.keySet().containsAll(member.peers().keySet());
+  private static boolean mayHaveLostMembers(StoredLog log, LogPosition end) {
+    return log.isDropped()
+        || (end.index() < 0 && log.hasPeers())
+        || !log.addresses().keySet().containsAll(log.member().peers().keySet());
   }
 
   /** Returns whether only the settings may name the members. Entries of the log override them. */
   private static boolean lacksMembers(
-      Member member, Path log, LogPosition end, @Nullable AppliedState snapshot) {
-    if (member.incarnation().wasAdmitted() || new DroppedLog(log).isMarked()) {
+      Member member, LogPosition end, @Nullable AppliedState snapshot) {
+    if (member.incarnation().wasAdmitted()) {
       return false;
     }
     // A restored or standalone state has no term, and precedes the entry that names the members.
@@ -277,9 +197,8 @@ final class StartCheck {
     return end.index() <= initialIndex;
   }
 
-  private Decision decideForNewNode(Incarnation fresh, @Nullable AppliedState snapshot)
-      throws IOException {
-    List<Path> foreignLogs = foreignLogs();
+  private Decision decideForNewNode(List<Path> foreignLogs, @Nullable AppliedState snapshot) {
+    Incarnation fresh = identity.incarnation();
     if (!foreignLogs.isEmpty()) {
       return new Decision.Refused(
           foreignLogs.getFirst()
@@ -363,33 +282,5 @@ final class StartCheck {
             || startMode instanceof StartMode.CreateAlone
         ? membersOf(startMode)
         : Map.of();
-  }
-
-  private List<Path> foreignLogs() throws IOException {
-    if (!Files.exists(options.raftFolder())) {
-      return List.of();
-    }
-    try (Stream<Path> entries = Files.list(options.raftFolder())) {
-      return entries.filter(Files::isDirectory).filter(StartCheck::isGroupFolder).toList();
-    }
-  }
-
-  private static boolean isGroupFolder(Path folder) {
-    try {
-      return UUID.fromString(folder.getFileName().toString()).toString().length() > 0;
-    } catch (IllegalArgumentException e) {
-      return false;
-    }
-  }
-
-  /** Deletes a folder whose log was never finished. No node relies on such a log. */
-  private static void deleteFolder(Path folder) throws IOException {
-    if (Files.exists(folder)) {
-      try (Stream<Path> entries = Files.walk(folder)) {
-        for (Path entry : entries.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(entry);
-        }
-      }
-    }
   }
 }

@@ -14,23 +14,31 @@ import org.apache.ratis.util.FileUtils;
 public final class DroppedLog {
   private final Path log;
   private final Path mark;
+  private final Path aside;
 
   /** Creates a view of the folder that holds the log. */
   public DroppedLog(Path log) {
     this.log = log;
     this.mark = log.resolveSibling("log-dropped");
+    this.aside = log.resolveSibling("dropped-segments");
   }
 
   /**
-   * Removes all entries. The limit on the node's votes is stored first, so a crash does no harm.
+   * Moves all segments aside, where they stay until the node has their entries again. The limit on
+   * the node's votes is stored first, so a crash does no harm.
    *
    * @param required the last entry that the node may have acknowledged
    */
   public void drop(LogPosition required) throws IOException {
     mark();
     FlushMark.storeLimit(log, required);
+    FileUtils.createDirectories(aside);
     for (LogSegment segment : LogSegment.list(log).reversed()) {
-      FileUtils.delete(segment.file());
+      Path target = aside.resolve(segment.file().getFileName());
+      for (int i = 2; Files.exists(target); i++) { // an earlier repair has not finished
+        target = aside.resolve(segment.file().getFileName() + "." + i);
+      }
+      FileUtils.move(segment.file().toFile(), target.toFile());
     }
   }
 
@@ -40,11 +48,17 @@ public final class DroppedLog {
   }
 
   public boolean isMarked() {
-    return Files.exists(mark);
+    return !Files.notExists(mark);
   }
 
-  /** Removes the mark, once the node has all entries that it had acknowledged. */
+  /**
+   * Removes the mark and the old segments, once the node has all entries that it had acknowledged.
+   */
   public void unmark() throws IOException {
+    if (Files.exists(aside)) {
+      LogSync.syncOpenSegment(log);
+      FileUtils.deleteFully(aside);
+    }
     Files.deleteIfExists(mark);
   }
 }

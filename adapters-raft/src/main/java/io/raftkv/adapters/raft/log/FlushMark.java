@@ -1,6 +1,7 @@
 package io.raftkv.adapters.raft.log;
 
 import io.raftkv.adapters.raft.support.DurableFiles;
+import io.raftkv.application.port.Stored;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -16,7 +17,6 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 import org.apache.ratis.util.FileUtils;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A file next to the Raft log that says how far the log has been on disk. It lets a start
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * all before it. For one thread.
  */
 public final class FlushMark implements Closeable {
-  private static final String NAME = "flushed";
+  static final String NAME = "flushed";
   private static final int FORMAT = 1;
   private static final int BYTES = 48;
 
@@ -61,11 +61,8 @@ public final class FlushMark implements Closeable {
    * @param copied whether the file is a copy
    */
   public record Content(LogPosition flushed, LogPosition required, boolean copied) {
-    /**
-     * Returns the last entry that this node has acknowledged, if its log ends earlier. Returns
-     * {@link LogPosition#NONE} if nothing is missing.
-     */
-    private LogPosition missing(LogPosition end) {
+    /** Returns what {@link StoredLog#missing} returns for this mark. */
+    LogPosition missing(LogPosition end) {
       if (copied) {
         return LogPosition.UNKNOWN;
       }
@@ -75,33 +72,6 @@ public final class FlushMark implements Closeable {
       LogPosition needed = lost.orLater(required);
       return end.isBefore(needed) ? needed : LogPosition.NONE;
     }
-  }
-
-  /**
-   * Returns the last entry that this node has acknowledged, if its log ends earlier. Returns {@link
-   * LogPosition#NONE} if nothing is known to be missing.
-   *
-   * @param log the folder that holds the log
-   * @param end the last entry that the node has, in its log or in a snapshot
-   * @throws IOException if the mark cannot be read, or a later version has written it
-   */
-  public static LogPosition missing(Path log, LogPosition end) throws IOException {
-    Content content = read(group(log));
-    return content == null ? LogPosition.NONE : content.missing(end);
-  }
-
-  /**
-   * Returns the index of the last entry that the node has acknowledged. Returns -1 if there is no
-   * mark, and {@link Long#MAX_VALUE} if the mark is a copy.
-   */
-  public static long acknowledged(Path log) throws IOException {
-    Content content = read(group(log));
-    if (content == null) {
-      return -1;
-    }
-    return content.copied()
-        ? LogPosition.UNKNOWN.index()
-        : Math.max(content.flushed().index(), content.required().index());
   }
 
   /** Returns the folder of the Raft group, which contains the folder of the log. */
@@ -115,21 +85,20 @@ public final class FlushMark implements Closeable {
   }
 
   /**
-   * Reads the mark in the folder of a Raft group. Returns null if there is no readable mark:
-   * earlier versions wrote none.
+   * Reads the mark in the folder of a Raft group.
    *
    * @throws IOException if the file cannot be read, or a later version has written it
    */
-  public static @Nullable Content read(Path group) throws IOException {
+  public static Stored<Content> read(Path group) throws IOException {
     Path path = group.resolve(NAME);
     ByteBuffer bytes;
     try {
       bytes = ByteBuffer.wrap(Files.readAllBytes(path));
     } catch (NoSuchFileException e) {
-      return null;
+      return new Stored.Absent<>();
     }
     if (bytes.remaining() < BYTES || bytes.getInt(BYTES - Integer.BYTES) != checksum(bytes)) {
-      return null;
+      return new Stored.Damaged<>(path + " is damaged");
     }
     int format = bytes.getInt();
     if (format != FORMAT) {
@@ -137,7 +106,8 @@ public final class FlushMark implements Closeable {
           path + " was written by a newer RaftKV; use that version, or a newer one");
     }
     long made = bytes.getLong();
-    return new Content(position(bytes), position(bytes), made != 0 && made != creationNanos(path));
+    boolean copied = made != 0 && made != creationNanos(path);
+    return new Stored.Valid<>(new Content(position(bytes), position(bytes), copied));
   }
 
   private static LogPosition position(ByteBuffer bytes) {

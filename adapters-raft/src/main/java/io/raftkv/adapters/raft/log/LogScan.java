@@ -34,8 +34,7 @@ public final class LogScan {
   private static final int CRC_BYTES = 4;
   private static final byte TERM_FIELD = 0x08;
 
-  /** Keeps no entry, so the entries need not be copied out of the segment's buffer. */
-  private static final Visitor NO_VISITOR = _ -> {};
+  private static final Inspector NO_VISITOR = _ -> {};
 
   private final Path folder;
 
@@ -49,6 +48,10 @@ public final class LogScan {
   interface Visitor {
     void entry(LogEntryProto entry);
   }
+
+  /** A visitor that keeps no entry, so entries need not be copied out of the segment's buffer. */
+  @FunctionalInterface
+  interface Inspector extends Visitor {}
 
   /** The result of a scan. */
   public sealed interface Result {
@@ -84,10 +87,10 @@ public final class LogScan {
   }
 
   /** Scans the log without the segments that end with this entry or earlier. */
-  public Result runAfter(long index) throws IOException {
+  Result runAfter(long index, Visitor visitor) throws IOException {
     return run(
         LogSegment.list(folder).stream().filter(segment -> !segment.endsBy(index)).toList(),
-        NO_VISITOR);
+        visitor);
   }
 
   Result run(Visitor visitor) throws IOException {
@@ -137,11 +140,10 @@ public final class LogScan {
   }
 
   /**
-   * Returns the last entry that the log is known to have had, even if the log is damaged.
-   *
-   * @param termMax stands in for the term of an entry that only the name of a segment shows
+   * Returns the last entry that the log is known to have had, even if the log is damaged. Its term
+   * is 0 if only the name of a segment shows the entry.
    */
-  public LogPosition lastEntry(long termMax) throws IOException {
+  LogPosition lastEntry() throws IOException {
     List<LogSegment> segments = LogSegment.list(folder);
     if (segments.isEmpty()) {
       return LogPosition.NONE;
@@ -150,7 +152,7 @@ public final class LogScan {
     long named = segment.open() ? segment.first() - 1 : segment.last();
     try (SegmentBuffer buffer = new SegmentBuffer()) {
       LogPosition read = new Cursor(segment, buffer, 0, NO_VISITOR).lastReadable();
-      return read.index() >= named ? read : new LogPosition(termMax, named);
+      return read.index() >= named ? read : new LogPosition(0, named);
     }
   }
 
@@ -323,7 +325,7 @@ public final class LogScan {
       try {
         CodedInputStream in =
             UnsafeByteOperations.unsafeWrap(bytes.slice(position, length)).newCodedInput();
-        in.enableAliasing(visitor.equals(NO_VISITOR));
+        in.enableAliasing(visitor instanceof Inspector);
         LogEntryProto entry = LogEntryProto.parser().parseFrom(in);
         in.checkLastTagWas(0);
         return new Entry(entry, position + length + CRC_BYTES);
@@ -364,5 +366,10 @@ public final class LogScan {
         FileUtils.move(segment.file().toFile(), closed.toFile());
       }
     }
+  }
+
+  /** Removes the folder of a group whose log was never finished. No node relies on such a log. */
+  public static void removeUnfinished(Path log) throws IOException {
+    FileUtils.deleteFully(FlushMark.group(log));
   }
 }

@@ -1,18 +1,19 @@
 package io.raftkv.adapters.raft.log;
 
 import io.raftkv.adapters.raft.support.DurableFiles;
+import io.raftkv.application.port.Stored;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Properties;
-import org.jspecify.annotations.Nullable;
 
 /** The file in which Ratis stores the node's term and its vote in that term. */
 public final class VoteFile {
   /** The name of the file in the folder that holds the log. */
-  public static final String NAME = "raft-meta";
+  static final String NAME = "raft-meta";
 
   private final Path path;
 
@@ -21,44 +22,23 @@ public final class VoteFile {
     this.path = log.resolve(NAME);
   }
 
-  /** Returns whether the file exists. Ratis creates it together with the log. */
-  public boolean exists() {
-    return Files.exists(path);
-  }
-
-  /**
-   * Returns why the file cannot be trusted, or null if it can. A term below that of the log's last
-   * entry means that an earlier version of the file has come back. Later votes are lost then, and
-   * the node could vote twice in one term.
-   *
-   * @param lastTerm the term of the last entry in the log
-   */
-  public @Nullable String rejectionReason(long lastTerm) throws IOException {
-    if (!exists() || Files.size(path) == 0) {
-      return path + (exists() ? " is empty" : " is missing") + ": this node's vote is lost";
-    }
-    long term = term();
-    if (term < 0) {
-      return path + " is damaged: it names no term";
-    }
-    return term < lastTerm
-        ? path
-            + " is of term "
-            + term
-            + ", and the log has an entry of term "
-            + lastTerm
-            + ": this node's votes since then are lost"
-        : null;
-  }
-
-  /** Returns the stored term; -1 if the file is missing or names none. */
-  public long term() throws IOException {
-    Properties properties = new Properties();
-    try (InputStream in = Files.newInputStream(path)) {
-      properties.load(in);
-      return Long.parseLong(properties.getProperty("term", ""));
-    } catch (NoSuchFileException | IllegalArgumentException e) {
-      return -1;
+  /** Returns the stored term. Ratis creates the file together with the log. */
+  Stored<Long> read() throws IOException {
+    try {
+      String text = Files.readString(path, StandardCharsets.ISO_8859_1);
+      if (text.isEmpty()) {
+        return new Stored.Damaged<>(path + " is empty: this node's vote is lost");
+      }
+      Properties properties = new Properties();
+      properties.load(new StringReader(text));
+      long term = Long.parseUnsignedLong(properties.getProperty("term", ""));
+      return properties.containsKey("votedFor") && text.endsWith("\n")
+          ? new Stored.Valid<>(term)
+          : new Stored.Damaged<>(path + " is incomplete: this node's vote is lost");
+    } catch (NoSuchFileException e) {
+      return new Stored.Absent<>();
+    } catch (IllegalArgumentException e) {
+      return new Stored.Damaged<>(path + " is damaged: it names no term");
     }
   }
 

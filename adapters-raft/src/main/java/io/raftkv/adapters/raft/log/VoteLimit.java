@@ -27,8 +27,8 @@ public final class VoteLimit {
   }
 
   /**
-   * Returns whether it is unknown how far the log once reached, because the node's whole folder is
-   * an earlier copy. The node's term is an earlier one too, and confirms no leader.
+   * Returns whether it is unknown how far the log once reached, because the node's flush mark is a
+   * copy or is damaged. The node's term may be an earlier one too, and confirms no leader.
    */
   public boolean isUnknown() {
     return required.isUnknown();

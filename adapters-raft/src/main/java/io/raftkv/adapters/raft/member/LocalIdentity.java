@@ -98,6 +98,19 @@ public final class LocalIdentity {
     return member;
   }
 
+  /** Returns whether the node has run with a version that writes flush marks. Blocks. */
+  public synchronized boolean expectsFlushMark() throws IOException {
+    return file.impliesFlushMark();
+  }
+
+  /** Stores that the node has a flush mark, so that a later start notices its loss. Blocks. */
+  public synchronized void noteFlushMark() throws IOException {
+    Member known = member;
+    if (known != null && !file.impliesFlushMark()) {
+      store(known);
+    }
+  }
+
   /** Changes the stored membership durably. Does nothing if there is none yet. Blocks. */
   public synchronized void change(UnaryOperator<Member> change) throws IOException {
     Member before = member;

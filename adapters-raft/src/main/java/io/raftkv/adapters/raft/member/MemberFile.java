@@ -20,6 +20,7 @@ import java.util.Properties;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class MemberFile {
   private static final String FORMAT = "format";
   private static final int FORMAT_VALUE = 1;
+  private static final String CHECKSUM = "checksum";
   private static final String NODE_ID = "node_id";
   private static final String CLUSTER_ID = "cluster_id";
   private static final String INCARNATION = "incarnation";
@@ -59,15 +61,9 @@ public final class MemberFile {
    * @throws IOException if the file cannot be read, or is damaged
    */
   public @Nullable Member read() throws IOException, NewerFormatException {
-    Properties properties = new Properties();
-    try {
-      properties.load(new StringReader(Files.readString(file)));
-    } catch (NoSuchFileException e) {
+    Properties properties = load();
+    if (properties == null) {
       return null;
-    } catch (CharacterCodingException e) {
-      throw damaged("it is not UTF-8 text");
-    } catch (IllegalArgumentException e) {
-      throw damaged(e.getMessage());
     }
     int format = number(properties, FORMAT);
     if (format > FORMAT_VALUE) {
@@ -93,14 +89,50 @@ public final class MemberFile {
     if (nodeId.isEmpty()) {
       throw damaged(NODE_ID + " is missing");
     }
-    return new Member(
-        nodeId,
-        timeline(properties, nodeId, peers),
-        incarnation(properties, INCARNATION),
-        Boolean.parseBoolean(properties.getProperty(PENDING)),
-        Boolean.parseBoolean(properties.getProperty(JOINED)),
-        Boolean.parseBoolean(properties.getProperty(REMOVED)),
-        peers);
+    Member member =
+        new Member(
+            nodeId,
+            timeline(properties, nodeId, peers),
+            incarnation(properties, INCARNATION),
+            Boolean.parseBoolean(properties.getProperty(PENDING)),
+            Boolean.parseBoolean(properties.getProperty(JOINED)),
+            Boolean.parseBoolean(properties.getProperty(REMOVED)),
+            peers);
+    Map<String, String> lines = new TreeMap<>();
+    properties.stringPropertyNames().forEach(name -> lines.put(name, properties.getProperty(name)));
+    String checksum = lines.remove(CHECKSUM); // versions before 1.2.0 wrote none
+    if (checksum != null && !checksum.equals(checksum(lines))) {
+      throw damaged("its checksum is wrong");
+    }
+    return member;
+  }
+
+  private @Nullable Properties load() throws IOException {
+    try {
+      Properties properties = new Properties();
+      properties.load(new StringReader(Files.readString(file)));
+      return properties;
+    } catch (NoSuchFileException e) {
+      return null;
+    } catch (CharacterCodingException e) {
+      throw damaged("it is not UTF-8 text");
+    } catch (IllegalArgumentException e) {
+      throw damaged(e.getMessage());
+    }
+  }
+
+  /** Returns whether the file has keys of a version that writes flush marks, as 0.1.0 did not. */
+  public boolean impliesFlushMark() throws IOException {
+    Properties properties = load();
+    return properties != null
+        && properties.stringPropertyNames().stream()
+            .anyMatch(name -> name.equals(CHECKSUM) || name.startsWith(INITIAL));
+  }
+
+  private static String checksum(Map<String, String> sortedLines) {
+    CRC32C crc = new CRC32C();
+    sortedLines.forEach((name, value) -> crc.update((name + "=" + value + "\n").getBytes(UTF_8)));
+    return Long.toHexString(crc.getValue());
   }
 
   private Timeline timeline(Properties properties, String nodeId, Map<String, Member.Peer> peers)
@@ -194,6 +226,7 @@ public final class MemberFile {
                 lines.put(PEER_ADVERTISED + peer, asQuery(known.advertised()));
               }
             });
+    lines.put(CHECKSUM, checksum(lines)); // the first line, so that a cut file keeps it
     StringBuilder text =
         new StringBuilder("# Which node of which cluster this folder belongs to. Do not edit.\n");
     lines.forEach((name, value) -> text.append(name).append('=').append(value).append('\n'));

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.raftkv.adapters.raft.log.FlushMark;
 import io.raftkv.adapters.raft.log.LogBytes;
+import io.raftkv.adapters.raft.log.LogPosition;
 import io.raftkv.adapters.raft.member.Incarnation;
 import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.member.Member;
@@ -21,9 +23,11 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,23 +56,27 @@ final class StartCheckTest {
         BatchLimits.DEFAULT);
   }
 
-  private StartCheck check() {
-    Path file = options().memberFile();
-    return new StartCheck(
-        options(), new LocalIdentity("n1", "n1:1", new Release("1", 9), file, null));
+  private StartCheck.Decision decide(@Nullable AppliedState snapshot) throws IOException {
+    var identity =
+        new LocalIdentity("n1", "n1:1", new Release("1", 9), options().memberFile(), null);
+    identity.store(member);
+    return new StartCheck(options(), identity)
+        .decide(StoredReplica.read(options(), identity, snapshot, List.of()));
   }
 
   private Map<String, String> initialMembers(long snapshotTerm) throws IOException {
     AppliedState snapshot = new AppliedState(snapshotTerm, 100, 0, 0, 0, new StateDigest(0, 0));
-    return assertInstanceOf(StartCheck.Decision.Resume.class, check().decide(member, any, snapshot))
-        .members();
+    FlushMark.storeLimit(options().logFolder(member.clusterId()), LogPosition.NONE);
+    var plan = assertInstanceOf(StartCheck.Decision.Resume.class, decide(snapshot));
+    assertEquals(0, LogPreparation.run(plan, snapshot.appliedIndex()));
+    return plan.members();
   }
 
   @Test
   void aRestoredNodeThatStoppedBeforeItsFirstEntryTakesTheMembersFromItsSettings()
       throws IOException {
     Path log = Files.createDirectories(options().logFolder(member.clusterId()));
-    Files.writeString(log.resolve("raft-meta"), "term=0");
+    Files.writeString(log.resolve("raft-meta"), "term=0\nvotedFor=\n");
     assertEquals(Map.of("n1", "n1:1"), initialMembers(0));
     assertEquals(Map.of(), initialMembers(1));
   }
@@ -78,7 +86,7 @@ final class StartCheckTest {
   @CsvSource({"98, log_97-98", "100, log_inprogress_97"})
   void aSegmentThatEndsBeforeTheSnapshotIsClosed(long last, String name) throws IOException {
     Path log = Files.createDirectories(options().logFolder(member.clusterId()));
-    Files.writeString(log.resolve("raft-meta"), "term=1");
+    Files.writeString(log.resolve("raft-meta"), "term=1\nvotedFor=\n");
     LogBytes segment = LogBytes.segment();
     LongStream.rangeClosed(97, last).forEach(index -> segment.configuration(1, index));
     Files.write(log.resolve("log_inprogress_97"), segment.bytes());
@@ -89,9 +97,9 @@ final class StartCheckTest {
   @Test
   void aLogThatCannotBeReachedIsNotTakenForLost() throws IOException {
     Path raft = options().raftFolder();
-    StartCheck check = check();
-    assertInstanceOf(StartCheck.Decision.Refused.class, check.decide(member, any, null));
+
+    assertInstanceOf(StartCheck.Decision.Refused.class, decide(null));
     Files.createSymbolicLink(raft, raft); // a missing permission would not stop root
-    assertThrows(FileSystemException.class, () -> check.decide(member, any, null));
+    assertThrows(FileSystemException.class, () -> decide(null));
   }
 }

@@ -8,6 +8,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Arrays;
+import java.util.List;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,7 +32,7 @@ final class FlushMarkTest {
   }
 
   private LogPosition missing(long term, long index) throws IOException {
-    return FlushMark.missing(log, at(term, index));
+    return StoredLogs.read(log).missing(at(term, index));
   }
 
   private void mark(LogPosition flushed, LogPosition required) throws IOException {
@@ -38,10 +40,30 @@ final class FlushMarkTest {
   }
 
   @Test
-  void nothingIsMissingWithoutAMark() throws IOException {
-    assertEquals(LogPosition.NONE, missing(1, 1));
-    Files.write(file, new byte[48]);
-    assertEquals(LogPosition.NONE, missing(1, 1));
+  void onlyAnOldOrUnfinishedLogMayLackItsMark() throws IOException {
+    assertEquals(LogPosition.UNKNOWN, missing(1, 1));
+    assertEquals(
+        -1, StoredLog.read(log, StoredLogs.PENDING.withLogCreated(), false, -1).acknowledged());
+    assertEquals(-1, StoredLog.read(log, StoredLogs.PENDING, true, -1).acknowledged());
+
+    Files.write(
+        Files.createDirectory(log).resolve("log_0-0"),
+        LogBytes.segment().configuration(1, 0).bytes());
+    assertEquals(Long.MAX_VALUE, StoredLog.read(log, StoredLogs.PENDING, true, -1).acknowledged());
+  }
+
+  @Test
+  void anythingMayBeMissingIfTheMarkIsDamaged() throws IOException {
+    mark(at(2, 3), LogPosition.NONE);
+    byte[] sound = Files.readAllBytes(file);
+    for (int i = 0; i < sound.length; i++) {
+      byte[] flipped = sound.clone();
+      flipped[i] ^= 1;
+      for (byte[] damaged : List.of(flipped, new byte[i + 1], Arrays.copyOf(sound, i % 48))) {
+        Files.write(file, damaged);
+        assertEquals(LogPosition.UNKNOWN, missing(2, 3), "byte " + i);
+      }
+    }
   }
 
   @Test
@@ -93,7 +115,7 @@ final class FlushMarkTest {
     mark(at(2, 3), LogPosition.NONE);
     Path moved = Files.createDirectory(group.resolve("moved"));
     Files.move(file, moved.resolve("flushed"));
-    assertEquals(LogPosition.NONE, FlushMark.missing(moved.resolve("current"), at(2, 3)));
+    assertEquals(LogPosition.NONE, StoredLogs.read(moved.resolve("current")).missing(at(2, 3)));
   }
 
   @Test

@@ -29,6 +29,11 @@ public final class LogBytes {
     return entry(term, index, 4, new byte[0]);
   }
 
+  /** Appends an entry with an encoded list of members. */
+  public LogBytes configuration(long term, long index, byte[] members) {
+    return entry(term, index, 4, members);
+  }
+
   private LogBytes entry(long term, long index, int bodyField, byte[] body) {
     ByteArrayOutputStream proto = new ByteArrayOutputStream();
     number(proto, 1, term);

@@ -10,6 +10,7 @@ import io.raftkv.application.port.NewerFormatException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -63,7 +64,10 @@ final class MemberFileTest {
   void fileOfAnEarlierVersionHasTheTimelineOfItsInitialMembers() throws Exception {
     file().write(MEMBER);
     Path path = file().path();
+    Files.writeString(path, Files.readString(path).replaceAll("(?m)^checksum=.*", ""));
+    assertTrue(file().impliesFlushMark());
     Files.writeString(path, Files.readString(path).replaceAll("(?m)^initial\\..*", ""));
+    assertFalse(file().impliesFlushMark());
     var folders = Map.of("n1", new UUID(3, 4), "node-3.example", new UUID(7, 8));
     assertEquals(MEMBER.withTimeline(new Timeline(MEMBER.clusterId(), folders)), file().read());
   }
@@ -120,5 +124,24 @@ final class MemberFileTest {
     Files.createDirectory(file().path().resolveSibling("member.properties.tmp"));
     assertThrows(IOException.class, () -> file().write(MEMBER.markedRemoved()));
     assertEquals(MEMBER, file().read());
+  }
+
+  @Test
+  void noCutOrFlippedFileGivesAnotherIdentity() throws Exception {
+    Member removed = MEMBER.markedRemoved();
+    file().write(removed);
+    byte[] sound = Files.readAllBytes(file().path());
+    for (int i = 0; i < sound.length; i++) {
+      byte[] flipped = sound.clone();
+      flipped[i] ^= 1;
+      for (byte[] damaged : List.of(flipped, Arrays.copyOf(sound, i))) {
+        Files.write(file().path(), damaged);
+        try {
+          assertEquals(removed, file().read(), "byte " + i);
+        } catch (IOException e) {
+          assertTrue(String.valueOf(e.getMessage()).contains(" is damaged: "), e.getMessage());
+        }
+      }
+    }
   }
 }

@@ -37,14 +37,14 @@ public interface OfflineMember {
      * @param lastTerm the term of the last entry; 0 if the log is empty
      * @param torn the unreadable end, which a start cuts off; null if there is none
      * @param acknowledged the last entry that the node ever had on disk, by its note beside the
-     *     log; -1 without a note, {@link #UNKNOWN} if the note is a copy
+     *     log; -1 without a note, {@link #UNKNOWN} if the note is a copy or is damaged
      */
     record Sound(
         String folder, long first, long last, long lastTerm, @Nullable Torn torn, long acknowledged)
         implements Log {
       /**
        * The value of {@code acknowledged} if the folder was restored from a copy, so that the note
-       * in it may be out of date.
+       * in it may be out of date, or if the note is damaged.
        */
       public static final long UNKNOWN = Long.MAX_VALUE;
 

@@ -1,6 +1,7 @@
 package io.raftkv.system.simulation;
 
 import io.raftkv.adapters.raft.log.FlushMark;
+import io.raftkv.application.port.Stored;
 import java.io.ByteArrayInputStream;
 import java.io.FileInputStream;
 import java.io.FileNotFoundException;
@@ -132,8 +133,8 @@ final class SimulatedDisk {
 
   /** Notes that the flush mark is on disk as it is now. */
   synchronized void noteMarkSynced() throws IOException {
-    FlushMark.Content now = FlushMark.read(group());
-    if (now != null) { // else it is just being created or written
+    // A mark is invalid while it is being created or written.
+    if (FlushMark.read(group()) instanceof Stored.Valid(FlushMark.Content now)) {
       mark = now;
     }
   }
@@ -202,6 +203,12 @@ final class SimulatedDisk {
     FlushMark.Content synced = Objects.requireNonNull(mark, "the node has no flush mark");
     FlushMark.create(group(), synced.flushed(), synced.required()).close();
     off = false;
+  }
+
+  /** Returns the last entry that the synced flush mark shows as acknowledged. */
+  synchronized long markedIndex() {
+    FlushMark.Content synced = Objects.requireNonNull(mark, "the node has no flush mark");
+    return Math.max(synced.flushed().index(), synced.required().index());
   }
 
   /** Returns the folder of the log. */

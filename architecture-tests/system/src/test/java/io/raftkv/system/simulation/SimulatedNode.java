@@ -1,7 +1,6 @@
 package io.raftkv.system.simulation;
 
 import io.raftkv.adapters.raft.RaftGroup;
-import io.raftkv.adapters.raft.log.FlushMark;
 import io.raftkv.adapters.raft.log.LogScan;
 import io.raftkv.adapters.raft.network.PeerNetwork;
 import io.raftkv.adapters.raft.options.BatchLimits;
@@ -223,7 +222,7 @@ final class SimulatedNode {
     stopped.group().close();
     logThread = null;
     disk.restorePower();
-    long marked = FlushMark.acknowledged(disk.log());
+    long marked = disk.markedIndex();
     if (new LogScan(disk.log()).run() instanceof LogScan.Result.Sound sound
         && marked > Math.max(sound.last(), snapshotIndex())) {
       trace.fail(

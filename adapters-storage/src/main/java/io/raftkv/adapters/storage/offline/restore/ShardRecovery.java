@@ -101,7 +101,10 @@ public final class ShardRecovery {
               "note: %s ends at entry %d, but its node had acknowledged entries up to %d"
                   .formatted(folder, state.view().appliedIndex(), log.acknowledged()));
         } else if (log.acknowledged() == OfflineMember.Log.Sound.UNKNOWN) {
-          notes.add("note: " + folder + " is a copy: its node may have acknowledged more entries");
+          notes.add(
+              "note: "
+                  + folder
+                  + " is a copy, or its flush mark is lost: its node may have acknowledged more entries");
         }
         if (group == 0 || !state.ownership().isUndivided()) { // else it has never had keys
           newest.merge(

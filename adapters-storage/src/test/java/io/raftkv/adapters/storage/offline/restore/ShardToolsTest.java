@@ -200,7 +200,9 @@ final class ShardToolsTest {
     assertEquals(
         List.of(
             "note: " + old() + " ends at entry 8, but its node had acknowledged entries up to 9",
-            "note: " + old() + " is a copy: its node may have acknowledged more entries"),
+            "note: "
+                + old()
+                + " is a copy, or its flush mark is lost: its node may have acknowledged more entries"),
         recovery.describe().subList(0, 2));
   }
 

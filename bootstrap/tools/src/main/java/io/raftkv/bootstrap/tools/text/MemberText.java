@@ -72,7 +72,7 @@ public final class MemberText {
     }
     if (log.acknowledged() == OfflineMember.Log.Sound.UNKNOWN) {
       lines.add(
-          "  this is a copy: the node may have acknowledged more entries, and votes only after the"
+          "  this is a copy, or its flush mark is lost: the node may have acknowledged more entries, and votes only after the"
               + " other nodes have told it what it lacks");
     }
     return lines;
