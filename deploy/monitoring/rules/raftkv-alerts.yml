@@ -290,6 +290,16 @@ groups:
           description: "This must never happen. Do not restart anything: keep the folders of the node that says \"diverged\" on /ready, and replace it."
           runbook_url: docs/runbook.md#statediverged
 
+      - alert: WritesLost
+        expr: raftkv_alarm{code="writes_lost"} == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} knows of acknowledged writes that the cluster has lost"
+          description: "A member's files were rolled back or damaged. The node keeps the writes in lost-writes in its data folder. Read them with raftkv dump, and repeat those that matter."
+          runbook_url: docs/runbook.md#writeslost
+
       - alert: ClockWrong
         expr: abs(raftkv_raft_clock_ahead_seconds) > 60
         for: 1m

@@ -454,6 +454,24 @@ tests:
         eval_time: 8m
         exp_samples: []
 
+  - name: WritesLost
+    interval: 1m
+    input_series:
+      - {series: 'raftkv_alarm{job="raftkv", instance="n1", code="writes_lost"}', values: "1x5"}
+    promql_expr_test:
+      - expr: ALERTS{alertname="WritesLost", alertstate="firing"}
+        eval_time: 2m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="WritesLost", alertstate="firing", severity="critical", job="raftkv", instance="n1", code="writes_lost"}', value: 1}
+  - name: WritesLost, not after the folder is removed
+    interval: 1m
+    input_series:
+      - {series: 'raftkv_alarm{job="raftkv", instance="n1", code="writes_lost"}', values: "1x2 0x5"}
+    promql_expr_test:
+      - expr: ALERTS{alertname="WritesLost", alertstate="firing"}
+        eval_time: 5m
+        exp_samples: []
+
   - name: RaftNoLeader, with one node left of three
     interval: 1m
     input_series:

@@ -4,6 +4,8 @@ import io.raftkv.adapters.raft.log.BatchReader;
 import io.raftkv.adapters.raft.log.ConfigurationFile;
 import io.raftkv.adapters.raft.log.LogRewrite;
 import io.raftkv.adapters.raft.log.LogScan;
+import io.raftkv.adapters.raft.log.LogSize;
+import io.raftkv.adapters.raft.log.LostWrites;
 import io.raftkv.adapters.raft.log.StoredLog;
 import io.raftkv.adapters.raft.member.Member;
 import io.raftkv.adapters.raft.member.MemberFile;
@@ -116,6 +118,9 @@ public final class OfflineRaftMember implements OfflineMember {
 
   @Override
   public List<String> rewriteLog() throws IOException, UnreadableBytesException {
+    for (Path kept : new LostWrites(file.path()).list()) {
+      var _ = new LogRewrite(kept, cipher).run(); // damage there keeps no former key in use
+    }
     Member member = file.read();
     if (member == null) {
       return List.of();
@@ -149,6 +154,24 @@ public final class OfflineRaftMember implements OfflineMember {
               term,
               new Torn(segment.toString(), length, Files.size(segment) - length),
               acknowledged);
+    };
+  }
+
+  /**
+   * Passes on the batches in any folder of segments. Returns why not all were read, or null.
+   *
+   * @param after the last entry to skip
+   */
+  public static @Nullable String readSegments(
+      Path folder, BatchCodec codec, BatchCipher cipher, long after, Consumer<LogEntry> batches)
+      throws IOException, UnreadableBytesException {
+    if (LogSize.of(folder).segments() == 0) {
+      return folder + " holds no segments of a Raft log";
+    }
+    return switch (new BatchReader(codec, cipher, after, batches).read(folder)) {
+      case LogScan.Result.Sound _ -> null;
+      case LogScan.Result.Torn torn -> torn.file() + " cannot be read after entry " + torn.last();
+      case LogScan.Result.Damaged(String what) -> what;
     };
   }
 

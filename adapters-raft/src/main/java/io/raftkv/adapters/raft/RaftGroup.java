@@ -18,6 +18,8 @@ import io.raftkv.adapters.raft.lifecycle.ReplicaEventHandler;
 import io.raftkv.adapters.raft.lifecycle.ReplicaSupervisor;
 import io.raftkv.adapters.raft.lifecycle.VoteRecovery;
 import io.raftkv.adapters.raft.log.BatchReader;
+import io.raftkv.adapters.raft.log.LogPosition;
+import io.raftkv.adapters.raft.log.LostWrites;
 import io.raftkv.adapters.raft.log.VoteLimit;
 import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.membership.AddressUpdater;
@@ -60,10 +62,12 @@ import io.raftkv.application.trace.RequestTrace;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -104,6 +108,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   private final ClusterClock clocks;
   private final ParticipationView participation;
   private final VoteLimit limit = new VoteLimit();
+  private final LostWrites lostWrites;
   private final ReplicaSupervisor supervisor;
   private final VoteRecovery voteRecovery;
   private final GroupStartup startup;
@@ -145,6 +150,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     threads = network.threadsOf(options);
     serving = new ServingState(options.group());
     identity = network.identityIn(options, codec.newestFormat());
+    lostWrites = network.lostWritesOf(options);
     joinState = new JoinState(options.startMode());
     peers = new PeerCalls(network.connections(), options.group());
     LocalStatus localStatus =
@@ -366,7 +372,8 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   public LogStart start(ReplicatedState state) throws IOException {
     router.neverHoldBack(state::formatInUse);
     ReplicaPorts ports =
-        new ReplicaPorts(state, snapshots, codec, options.cipher(), applied, limit, events);
+        new ReplicaPorts(
+            state, snapshots, codec, options.cipher(), applied, limit, this::keepLost, events);
     LogStart start =
         startup.open(
             ports,
@@ -377,6 +384,16 @@ public final class RaftGroup implements ReplicatedLog, Replication {
       scheduleTasks();
     }
     return start;
+  }
+
+  private void keepLost(long first, LogPosition last) throws IOException {
+    Path log = options.logFolder(Objects.requireNonNull(identity.clusterId()));
+    lostWrites.keep(options.group(), log, first, last);
+  }
+
+  @Override
+  public void reportLostWrites(Consumer<List<String>> listener) {
+    lostWrites.reportTo(listener);
   }
 
   /**
@@ -432,6 +449,9 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     supervisor.tick();
     voteRecovery.tick();
     transfers.tick();
+    if (options.isFirst()) {
+      lostWrites.refresh();
+    }
     Replica replica = current.get();
     ReplicaInfo info = options.isFirst() ? null : current.info();
     if (replica != null && info != null) {

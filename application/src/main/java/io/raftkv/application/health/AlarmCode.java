@@ -31,7 +31,9 @@ public enum AlarmCode {
   /** The node could not start again, because its master key cannot be used. */
   MASTER_KEY_UNUSABLE("the master key cannot be used", "the master key can be used again"),
   /** A port refuses clients. */
-  CONNECTIONS_FULL("a port has no free connections", null);
+  CONNECTIONS_FULL("a port has no free connections", null),
+  /** The cluster has lost writes that this node knew to be committed. */
+  WRITES_LOST("acknowledged writes were lost", "the lost writes are no longer kept");
 
   private final String summary;
   private final @Nullable String over;

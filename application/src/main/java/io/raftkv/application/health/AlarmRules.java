@@ -240,6 +240,20 @@ public final class AlarmRules {
                 + " those of most members; set it");
   }
 
+  /** Evaluates the folders in which the node keeps writes that its cluster has lost. */
+  public void lostWrites(List<String> folders) {
+    alarms.set(
+        AlarmCode.WRITES_LOST,
+        folders.isEmpty()
+            ? null
+            : "the cluster has lost committed writes, because a member's files were rolled back or"
+                + " damaged; see WritesLost in the runbook. This node keeps what it has of them in "
+                + folders.getFirst()
+                + (folders.size() == 1
+                    ? ""
+                    : ", and in " + (folders.size() - 1) + " more beside it"));
+  }
+
   /** Evaluates the certificate by its expiry. */
   public void certificate(Instant ends, Instant now) {
     boolean expired = !now.isBefore(ends);

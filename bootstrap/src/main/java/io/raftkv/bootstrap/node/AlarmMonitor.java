@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,6 +93,20 @@ final class AlarmMonitor {
     this.clock = clock;
     this.alarms = new Alarms(clock, new Log4jServerLog());
     this.rules = new AlarmRules(alarms, configuration.electionTimeout());
+    replication.reportLostWrites(this::lostWrites);
+  }
+
+  /** Publishes the alarm at once, before the node serves without the writes. */
+  private void lostWrites(List<String> folders) {
+    rules.lostWrites(folders);
+    publish(condition::latest);
+  }
+
+  private synchronized void publish(Supplier<@Nullable NodeCondition> source) {
+    NodeCondition next = source.get();
+    if (next != null) {
+      condition.set(next.withAlarms(alarms.all()));
+    }
   }
 
   /** Sets the source of the free disk space, which is unknown until then. */
@@ -120,7 +135,7 @@ final class AlarmMonitor {
     tls.expiresAt().ifPresent(end -> rules.certificate(end, clock.instant()));
     rules.masterKey(encryption.problem());
     compare();
-    condition.set(
+    NodeCondition evaluated =
         new NodeCondition(
             cluster.leadership().term(),
             ManagementFactory.getRuntimeMXBean().getUptime(),
@@ -130,11 +145,12 @@ final class AlarmMonitor {
             backups.map(BackupMeters::newestMillis).orElse(0L),
             statistics.appliedIndex(),
             statistics.stateHash(),
-            alarms.all(),
+            List.of(),
             secretFingerprints,
             leaderPreference,
             statistics.limitBytes(),
-            NodeVersion.commit()));
+            NodeVersion.commit());
+    publish(() -> evaluated);
     if (disarm != null) {
       disarm.complete(null);
     }

@@ -187,6 +187,13 @@ public final class ReplicaEventHandler implements ReplicaEvents {
   }
 
   @Override
+  public void diverged() {
+    serving.stop(
+        Refusal.DIVERGED,
+        "it has applied writes that the cluster has lost; see WritesLost in the runbook");
+  }
+
+  @Override
   public void ruleBroken(String violation) {
     serving.stop(
         Refusal.LOG_FAILED,

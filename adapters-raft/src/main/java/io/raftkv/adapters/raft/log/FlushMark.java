@@ -32,18 +32,22 @@ import org.apache.ratis.util.FileUtils;
  *
  * <p>Format 1: format u32, creation time i64 (nanoseconds; 0 if the file system keeps none), last
  * flushed entry (term i64, index i64), required entry (the same; index -1 for none), CRC32C over
- * all before it. For one thread.
+ * all before it. Since 1.2.0 there follow the {@link CommittedTerms}, and another such checksum.
+ * Earlier versions ignore both. Thread-safe.
  */
 public final class FlushMark implements Closeable {
   static final String NAME = "flushed";
   private static final int FORMAT = 1;
-  private static final int BYTES = 48;
+  private static final int OLD_BYTES = 48;
+  private static final int BYTES = OLD_BYTES + CommittedTerms.BYTES + Integer.BYTES;
 
   private final Path path;
   private final RandomAccessFile file;
   private final long madeNanos;
   private final LogPosition required;
-  private final ByteBuffer buffer = ByteBuffer.allocate(BYTES);
+  private final ByteBuffer buffer = ByteBuffer.allocate(BYTES); // guarded by this
+  private LogPosition flushed = LogPosition.NONE; // guarded by this
+  private volatile CommittedTerms committed = CommittedTerms.NONE;
 
   private FlushMark(Path path, RandomAccessFile file, long madeNanos, LogPosition required) {
     this.path = path;
@@ -60,7 +64,8 @@ public final class FlushMark implements Closeable {
    *     LogPosition#NONE} if there was no limit
    * @param copied whether the file is a copy
    */
-  public record Content(LogPosition flushed, LogPosition required, boolean copied) {
+  public record Content(
+      LogPosition flushed, LogPosition required, boolean copied, CommittedTerms committed) {
     /** Returns what {@link StoredLog#missing} returns for this mark. */
     LogPosition missing(LogPosition end) {
       if (copied) {
@@ -97,7 +102,7 @@ public final class FlushMark implements Closeable {
     } catch (NoSuchFileException e) {
       return new Stored.Absent<>();
     }
-    if (bytes.remaining() < BYTES || bytes.getInt(BYTES - Integer.BYTES) != checksum(bytes)) {
+    if (!hasChecksum(bytes, OLD_BYTES)) {
       return new Stored.Damaged<>(path + " is damaged");
     }
     int format = bytes.getInt();
@@ -105,16 +110,23 @@ public final class FlushMark implements Closeable {
       throw new IOException(
           path + " was written by a newer RaftKV; use that version, or a newer one");
     }
+    CommittedTerms committed = CommittedTerms.NONE;
+    if (bytes.limit() > OLD_BYTES) {
+      if (!hasChecksum(bytes, BYTES)) {
+        return new Stored.Damaged<>(path + " is damaged");
+      }
+      committed = CommittedTerms.read(bytes.slice(OLD_BYTES, CommittedTerms.BYTES));
+    }
     long made = bytes.getLong();
     boolean copied = made != 0 && made != creationNanos(path);
-    return new Stored.Valid<>(new Content(position(bytes), position(bytes), copied));
+    return new Stored.Valid<>(new Content(position(bytes), position(bytes), copied, committed));
   }
 
   private static LogPosition position(ByteBuffer bytes) {
     return new LogPosition(bytes.getLong(), bytes.getLong());
   }
 
-  /** Creates a new mark, which replaces the existing one. */
+  /** Creates a new mark, which replaces the existing one and keeps its committed terms. */
   public static FlushMark create(Path group, LogPosition flushed, LogPosition required)
       throws IOException {
     Path path = group.resolve(NAME);
@@ -125,6 +137,9 @@ public final class FlushMark implements Closeable {
       // A file system without creation times reports the time of the last change instead.
       Files.setLastModifiedTime(aside, FileTime.fromMillis(0));
       FlushMark mark = new FlushMark(path, file, creationNanos(aside), required);
+      if (read(group) instanceof Stored.Valid(Content former)) {
+        mark.committed = former.committed();
+      }
       mark.flushed(flushed);
       file.getFD().sync();
       DurableFiles.rename(aside, path);
@@ -136,12 +151,30 @@ public final class FlushMark implements Closeable {
   }
 
   /** Stores that the log is on disk up to this entry. */
-  public void flushed(LogPosition last) throws IOException {
+  public synchronized void flushed(LogPosition last) throws IOException {
+    flushed = last;
+    write();
+  }
+
+  /** Returns the entries that the node knows to be committed. Does not wait for the disk. */
+  public CommittedTerms committed() {
+    return committed;
+  }
+
+  /** Stores the entries that the node knows to be committed. */
+  public synchronized void storeCommitted(CommittedTerms terms) throws IOException {
+    committed = terms;
+    write();
+  }
+
+  private void write() throws IOException {
     buffer.clear();
     buffer.putInt(FORMAT).putLong(madeNanos);
-    buffer.putLong(last.term()).putLong(last.index());
+    buffer.putLong(flushed.term()).putLong(flushed.index());
     buffer.putLong(required.term()).putLong(required.index());
-    buffer.putInt(checksum(buffer));
+    buffer.putInt(checksum(buffer, OLD_BYTES));
+    committed.writeTo(buffer);
+    buffer.putInt(checksum(buffer, BYTES));
     file.seek(0);
     file.write(buffer.array());
   }
@@ -155,9 +188,13 @@ public final class FlushMark implements Closeable {
     }
   }
 
-  private static int checksum(ByteBuffer bytes) {
+  private static boolean hasChecksum(ByteBuffer bytes, int end) {
+    return bytes.limit() >= end && bytes.getInt(end - Integer.BYTES) == checksum(bytes, end);
+  }
+
+  private static int checksum(ByteBuffer bytes, int end) {
     CRC32C crc = new CRC32C();
-    crc.update(bytes.slice(0, BYTES - Integer.BYTES));
+    crc.update(bytes.array(), 0, end - Integer.BYTES);
     return (int) crc.getValue();
   }
 
@@ -168,7 +205,7 @@ public final class FlushMark implements Closeable {
   }
 
   @Override
-  public void close() throws IOException {
+  public synchronized void close() throws IOException {
     file.close();
   }
 }

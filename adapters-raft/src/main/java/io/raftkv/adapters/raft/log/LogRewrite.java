@@ -95,7 +95,7 @@ public final class LogRewrite {
       }
     }
     try {
-      write(entries, damaged instanceof LogScan.Result.Torn torn ? torn : null);
+      write(temporary, entries, damaged instanceof LogScan.Result.Torn torn ? torn : null);
       List<LogEntryProto> written = new ArrayList<>();
       var _ =
           LogScan.read(
@@ -119,11 +119,11 @@ public final class LogRewrite {
     return StoredEntries.with(entry, cipher.encrypt(cipher.decrypt(StoredEntries.batchOf(entry))));
   }
 
-  /** Writes the new file. A torn end is copied, so that the start checks it as it always does. */
-  private void write(List<LogEntryProto> entries, LogScan.Result.@Nullable Torn torn)
+  /** Writes a new segment. A torn end is copied, so that the start checks it as it always does. */
+  static void write(Path path, List<LogEntryProto> entries, LogScan.Result.@Nullable Torn torn)
       throws IOException {
     try (FileChannel file =
-        FileChannel.open(temporary, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+        FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
       DataOutputStream out =
           new DataOutputStream(
               new BufferedOutputStream(Channels.newOutputStream(file), BUFFER_BYTES));

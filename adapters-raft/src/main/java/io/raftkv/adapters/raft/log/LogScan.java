@@ -362,7 +362,7 @@ public final class LogScan {
     LogSync.syncOpenSegment(log);
     for (LogSegment segment : LogSegment.list(log)) {
       if (segment.open() && segment.first() <= last) {
-        Path closed = log.resolve("log_" + segment.first() + "-" + last);
+        Path closed = log.resolve(LogSegment.closedName(segment.first(), last));
         FileUtils.move(segment.file().toFile(), closed.toFile());
       }
     }

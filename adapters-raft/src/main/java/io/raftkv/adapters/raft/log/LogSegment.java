@@ -21,6 +21,10 @@ record LogSegment(Path file, long first, long last, boolean open) {
   private static final Pattern CLOSED = Pattern.compile("log_([0-9]{1,18})-([0-9]{1,18})");
   private static final Pattern OPEN = Pattern.compile("log_inprogress_([0-9]{1,18})");
 
+  static String closedName(long first, long last) {
+    return "log_" + first + "-" + last;
+  }
+
   /** Returns whether the segment is closed, and has no entry after this one. */
   boolean endsBy(long index) {
     return !open && last <= index;

@@ -2,6 +2,7 @@ package io.raftkv.adapters.raft.network;
 
 import io.raftkv.adapters.raft.group.RaftThreads;
 import io.raftkv.adapters.raft.link.PeerThreads;
+import io.raftkv.adapters.raft.log.LostWrites;
 import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.member.Release;
 import io.raftkv.adapters.raft.message.AdvertisedAddresses;
@@ -49,6 +50,7 @@ public final class PeerNetwork implements AutoCloseable {
   private final PeerShardTransport shardTransport;
   private final Supplier<@Nullable NodeCondition> condition;
   private volatile @Nullable LocalIdentity first;
+  private @Nullable LostWrites lostWrites; // guarded by this
   private volatile AdvertisedAddresses clients = AdvertisedAddresses.NONE;
   private volatile boolean stopping;
   private volatile boolean closed;
@@ -141,6 +143,14 @@ public final class PeerNetwork implements AutoCloseable {
       timelines.use(identity);
     }
     return identity;
+  }
+
+  /** Returns the folder for the lost writes of all groups. The first group must ask first. */
+  public synchronized LostWrites lostWritesOf(RaftOptions group) {
+    if (lostWrites == null) {
+      lostWrites = new LostWrites(group.memberFile());
+    }
+    return lostWrites;
   }
 
   /** Returns the transport for the files of bug reports. */

@@ -22,6 +22,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
@@ -317,6 +318,9 @@ final class FollowerAppender extends LogAppenderBase {
         return false;
       }
       request = stored.toSend(request);
+      if (!keepsUp && getServer().getStateMachine() instanceof ReplicaStateMachine machine) {
+        request = request.toBuilder().setUnknownFields(machine.commits().asFields()).build();
+      }
     } catch (IOException | RuntimeException e) {
       getFollower().setNextIndex(next); // the reading has moved it
       throw e;
@@ -375,6 +379,14 @@ final class FollowerAppender extends LogAppenderBase {
     return entries.isEmpty()
         ? null
         : getLeaderState().newAppendEntriesRequestProto(follower, entries, previous, callId);
+  }
+
+  @Override
+  public InstallSnapshotRequestProto newInstallSnapshotNotificationRequest(TermIndex first) {
+    InstallSnapshotRequestProto notice = super.newInstallSnapshotNotificationRequest(first);
+    return getServer().getStateMachine() instanceof ReplicaStateMachine machine
+        ? notice.toBuilder().setUnknownFields(machine.commits().asFields()).build()
+        : notice;
   }
 
   /** Returns the entries for one request, and moves the follower's next index along. */

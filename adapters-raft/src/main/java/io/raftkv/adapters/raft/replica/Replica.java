@@ -159,6 +159,7 @@ public final class Replica implements Closeable {
             open,
             new StoredEntries(cipher),
             flushIndex,
+            stateMachine.commits(),
             events::ruleBroken);
   }
 

@@ -30,6 +30,9 @@ public interface ReplicaEvents extends SyncObserver {
   /** Called when an entry was not applied because it needs a value that cannot be read. */
   void cannotReadValue(long index, StoredValue value, Throwable error);
 
+  /** Called when the replica cannot take back entries that its leader lacks. */
+  void diverged();
+
   /** Called when the replica has broken a rule of Raft. The text says which. */
   void ruleBroken(String violation);
 

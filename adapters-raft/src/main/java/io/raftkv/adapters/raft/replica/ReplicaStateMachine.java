@@ -61,7 +61,9 @@ final class ReplicaStateMachine extends BaseStateMachine {
   private final PendingProposals proposals;
   private final VoteLimit limit;
   private final LogPosition end;
+  private final ReplicaPorts.Losses losses;
   private volatile @Nullable FlushTracker flushes;
+  private volatile @Nullable CommitTracker commits;
   private volatile RaftServer.@Nullable Division division;
   private volatile @Nullable CacheTrimmer cache; // null until the log is open
   private volatile boolean stuck;
@@ -77,6 +79,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
     this.proposals = proposals;
     this.end = end;
     limit = ports.limit();
+    losses = ports.losses();
     state = ports.state();
     snapshots = ports.snapshots();
     codec = ports.codec();
@@ -92,14 +95,20 @@ final class ReplicaStateMachine extends BaseStateMachine {
         .startAndTransition(
             () -> {
               super.initialize(server, groupId, storage);
-              division = server.getDivision(groupId);
+              RaftServer.Division open = server.getDivision(groupId);
+              division = open;
               LogSync.syncOpenSegment(storage.getStorageDir().getCurrentDir().toPath());
-              FlushTracker tracker =
-                  new FlushTracker(
-                      FlushMark.create(
-                          storage.getStorageDir().getRoot().toPath(), end, limit.required()),
-                      storage.getMetadataFile(),
+              FlushMark mark =
+                  FlushMark.create(
+                      storage.getStorageDir().getRoot().toPath(), end, limit.required());
+              commits =
+                  new CommitTracker(
+                      mark,
+                      () -> open.getInfo().getCurrentTerm(),
+                      () -> Math.max(applied.get(), open.getRaftLog().getLastCommittedIndex()),
+                      losses,
                       events);
+              FlushTracker tracker = new FlushTracker(mark, storage.getMetadataFile(), events);
               flushes = tracker;
               RatisMeasurements.observeSyncs(
                   RaftGroupMemberId.valueOf(server.getId(), groupId), tracker);
@@ -111,6 +120,10 @@ final class ReplicaStateMachine extends BaseStateMachine {
   public DataApi data() {
     FlushTracker tracker = flushes;
     return tracker == null ? DataApi.DEFAULT : tracker;
+  }
+
+  CommitTracker commits() {
+    return Objects.requireNonNull(commits, "Ratis has opened no log");
   }
 
   void limitCache(CacheTrimmer trimmer) {
@@ -157,9 +170,16 @@ final class ReplicaStateMachine extends BaseStateMachine {
     if (newest != null && newest.appliedIndex() > state.view().appliedIndex()) {
       loadSnapshot();
     } else if (newest != null) {
-      setLastAppliedTermIndex(positionOf(newest));
-      applied.advance(newest.appliedIndex());
+      continueAfter(newest);
     }
+  }
+
+  private void continueAfter(AppliedState snapshot) {
+    if (snapshot.appliedTerm() >= FIRST_TERM) {
+      commits().committed(new LogPosition(snapshot.appliedTerm(), snapshot.appliedIndex()), false);
+    }
+    setLastAppliedTermIndex(positionOf(snapshot));
+    applied.advance(snapshot.appliedIndex());
   }
 
   /**
@@ -219,7 +239,9 @@ final class ReplicaStateMachine extends BaseStateMachine {
       return CompletableFuture.completedFuture(Message.EMPTY);
     }
     try {
-      AppliedReply reply = apply(entry, transaction.getStateMachineContext());
+      Object context = transaction.getStateMachineContext();
+      commits().committed(new LogPosition(entry.getTerm(), index), context instanceof Proposal);
+      AppliedReply reply = apply(entry, context);
       updateLastAppliedTermIndex(entry.getTerm(), index);
       applied.advance(index);
       proposals.applied(entry.getTerm(), index, reply);
@@ -281,6 +303,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
   @Override
   public void notifyTermIndexUpdated(long term, long index) {
     if (!stuck) {
+      commits().committed(new LogPosition(term, index), false);
       super.notifyTermIndexUpdated(term, index);
       applied.advance(index);
       proposals.applied(term, index, null);
@@ -350,7 +373,6 @@ final class ReplicaStateMachine extends BaseStateMachine {
       state.install(loader, view);
       events.applied(view, 0);
     }
-    setLastAppliedTermIndex(positionOf(view));
-    applied.advance(view.appliedIndex());
+    continueAfter(view);
   }
 }

@@ -55,6 +55,7 @@ final class GuardedReplica implements GroupsService.Replica {
   private final LongSupplier flushIndex;
   private final PeerHandler handler;
   private final SafetyCheck safety;
+  private final LeaderCheck leaders;
   private final Collection<GuardedReplica> ofNode;
   private final ApplyBacklog backlog;
 
@@ -87,6 +88,7 @@ final class GuardedReplica implements GroupsService.Replica {
       LongSupplier flushIndex,
       PeerHandler handler,
       SafetyCheck safety,
+      LeaderCheck leaders,
       Collection<GuardedReplica> ofNode,
       LongSupplier backlogBytes) {
     backlog = new ApplyBacklog(backlogBytes);
@@ -96,6 +98,7 @@ final class GuardedReplica implements GroupsService.Replica {
     this.flushIndex = flushIndex;
     this.handler = handler;
     this.safety = safety;
+    this.leaders = leaders;
     this.ofNode = ofNode;
   }
 
@@ -168,6 +171,7 @@ final class GuardedReplica implements GroupsService.Replica {
       if (closed) { // checked after the notice was noted, so that no close misses it
         throw new IOException("the group restarts");
       }
+      leaders.check(request);
       return server.installSnapshot(request);
     } finally {
       handled.complete(true);
@@ -221,6 +225,7 @@ final class GuardedReplica implements GroupsService.Replica {
 
   private CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
       throws IOException {
+    leaders.check(request);
     if (!request.hasPreviousLog() && request.getEntriesCount() > 0) {
       SnapshotInfo snapshot = division.getStateMachine().getLatestSnapshot();
       long next = snapshot == null ? 0 : snapshot.getIndex() + 1;

@@ -72,6 +72,7 @@ public final class PeerGroups implements GroupsService.Groups {
       RaftServer.Division division,
       StoredEntries stored,
       LongSupplier flushIndex,
+      LeaderCheck leaders,
       Consumer<String> stop) {
     PeerHandler handler = handlers.get(name);
     if (handler != null) {
@@ -84,6 +85,7 @@ public final class PeerGroups implements GroupsService.Groups {
               flushIndex,
               handler,
               new SafetyCheck(stop),
+              leaders,
               replicas.values(),
               memory.entryBytes()));
     }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.raft.lifecycle.StartCheck.Decision;
+import io.raftkv.adapters.raft.log.CommittedTerms;
 import io.raftkv.adapters.raft.log.FlushMark;
 import io.raftkv.adapters.raft.log.LogPosition;
 import io.raftkv.adapters.raft.log.LogScan;
@@ -93,7 +94,8 @@ final class StartCombinationsTest {
   }
 
   private static FlushMark.Content mark(long index, boolean copied) {
-    return new FlushMark.Content(new LogPosition(2, index), LogPosition.NONE, copied);
+    return new FlushMark.Content(
+        new LogPosition(2, index), LogPosition.NONE, copied, CommittedTerms.NONE);
   }
 
   private static StoredLog log(Choice choice, Entries entries) {

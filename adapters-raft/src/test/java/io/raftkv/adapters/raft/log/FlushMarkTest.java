@@ -131,4 +131,11 @@ final class FlushMarkTest {
         file + " was written by a newer RaftKV; use that version, or a newer one",
         assertThrows(IOException.class, () -> missing(2, 3)).getMessage());
   }
+
+  @Test
+  void aMarkOfAnEarlierVersionHasNoCommittedTerms() throws IOException {
+    mark(at(2, 9), LogPosition.NONE);
+    Files.write(file, Arrays.copyOf(Files.readAllBytes(file), 48));
+    assertEquals(at(2, 9), missing(2, 8));
+  }
 }

@@ -77,6 +77,7 @@ final class PeerEndpointTest {
         division,
         new StoredEntries(InvertingCipher.NONE),
         () -> 0,
+        mock(),
         _ -> {});
     nodes.serve(groups, null);
     channel = NettyChannelBuilder.forTarget(nodes.address()).usePlaintext().build();

@@ -143,7 +143,14 @@ final class ReplicaTest {
     return Replica.open(
         new ReplicaOptions("n1", folder, NEVER, NEVER.plus(NEVER), 1 << 16, 1 << 16, end, -1),
         new ReplicaPorts(
-            state, snapshots, mock(), InvertingCipher.NONE, applied, new VoteLimit(), events),
+            state,
+            snapshots,
+            mock(),
+            InvertingCipher.NONE,
+            applied,
+            new VoteLimit(),
+            mock(),
+            events),
         new ReplicaNetwork("n1:1", "", groups, connections),
         exists ? group.getUuid() : null,
         MEMBERS);

@@ -100,6 +100,7 @@ abstract class ReplicaTestCase {
             InvertingCipher.NONE,
             new AppliedIndex(),
             new VoteLimit(),
+            mock(),
             mock()),
         new ReplicaNetwork("n1:1", "shard-1", groups, connections),
         recovered,

@@ -25,7 +25,15 @@ final class GuardedReplicaTest {
   private final RaftServer server = mock();
   private final GuardedReplica replica =
       new GuardedReplica(
-          server, mock(), mock(), () -> 0, mock(), new SafetyCheck(_ -> {}), List.of(), () -> 0);
+          server,
+          mock(),
+          mock(),
+          () -> 0,
+          mock(),
+          new SafetyCheck(_ -> {}),
+          mock(),
+          List.of(),
+          () -> 0);
 
   @Test
   void aClosedReplicaGetsNoNotice() {

@@ -122,6 +122,7 @@ final class RaftRpcHandlerTest {
           flushIndexReads.incrementAndGet();
           return flushIndex.get();
         },
+        mock(),
         violations::add);
   }
 

@@ -58,7 +58,7 @@ public record StoredKeys(
    */
   public static DataKeys forFile(Path file, @Nullable MasterKeys masters)
       throws IOException, UnreadableBytesException {
-    if (Files.isRegularFile(file) && mayNeedKeyring(file)) {
+    if (Files.isDirectory(file) || (Files.isRegularFile(file) && mayNeedKeyring(file))) {
       Path folder = file.toAbsolutePath().getParent();
       for (int i = 0; i < LEVELS && folder != null; i++, folder = folder.getParent()) {
         if (Files.isDirectory(keyring(folder))) {

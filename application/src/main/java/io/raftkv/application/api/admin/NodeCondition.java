@@ -132,4 +132,22 @@ public record NodeCondition(
         newLimitBytes,
         newCommit);
   }
+
+  /** Returns the same condition with these alarms. */
+  public NodeCondition withAlarms(List<Alarm> raised) {
+    return new NodeCondition(
+        term,
+        uptimeMillis,
+        sizeBytes,
+        quotaBytes,
+        diskFreeBytes,
+        lastBackupMillis,
+        stateIndex,
+        stateHash,
+        raised,
+        secretFingerprints,
+        leaderPreference,
+        limitBytes,
+        commit);
+  }
 }

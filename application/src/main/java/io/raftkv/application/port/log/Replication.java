@@ -5,6 +5,7 @@ import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -112,6 +113,14 @@ public interface Replication {
    * by the name of the API.
    */
   void servesClientsAt(Map<String, String> others);
+
+  /**
+   * Sets what learns of committed writes that any group of this node has lost. Called before {@link
+   * #start}.
+   *
+   * @param listener gets the folders that keep those writes whenever they change, on any thread
+   */
+  default void reportLostWrites(Consumer<List<String>> listener) {}
 
   /** Sets whether the disk of the log has stalled, so that no node makes this one the leader. */
   void diskStalled(boolean now);

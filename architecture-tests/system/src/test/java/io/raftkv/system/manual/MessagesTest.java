@@ -189,6 +189,8 @@ final class MessagesTest {
             case MEMBER_SILENT, JWT_SECRET_DIFFERS ->
                 "process.AdviceIT#aMemberIsStartedWithTheCommonSecretOrRemoved";
             case STATE_DIFFERS -> "raft.RatisWorkaroundsTest#nodeWithADivergedStateStopsServing";
+            case WRITES_LOST ->
+                "raft.RolledBackMemberTest#theFormerLeaderKeepsTheLostWritesAndGoesOn";
             case CLOCK_WRONG -> "raft.WrongClockTest#leaderWithAWrongClockUsesTheTimeOfTheOthers";
             case CERTIFICATE_EXPIRING, CERTIFICATE_EXPIRED, MASTER_KEY_UNUSABLE ->
                 "process.AdviceIT#aCertificateAndAMasterKeyAreRepairedWithoutARestart";

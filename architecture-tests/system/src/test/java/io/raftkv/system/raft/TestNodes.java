@@ -14,6 +14,8 @@ import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.codec.StorageBatchCodec;
 import io.raftkv.adapters.storage.member.MemberSnapshots;
 import io.raftkv.adapters.storage.value.GroupValues;
+import io.raftkv.adapters.storage.value.ValueEnvironment;
+import io.raftkv.adapters.storage.value.ValueOptions;
 import io.raftkv.adapters.storage.wal.WalObserver;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.LeaderPreference;
@@ -23,7 +25,9 @@ import io.raftkv.application.health.Alarms;
 import io.raftkv.application.port.log.BatchCodec;
 import io.raftkv.application.port.log.LogStart;
 import io.raftkv.application.port.log.ReplicatedState;
+import io.raftkv.domain.dedup.RequestLimits;
 import io.raftkv.domain.mvcc.Retention;
+import io.raftkv.domain.mvcc.ValueStore;
 import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.StateMachine;
 import io.raftkv.testkit.LoopbackPort;
@@ -66,6 +70,8 @@ final class TestNodes implements AutoCloseable {
 
   private final Map<String, NodeCondition> conditions = new ConcurrentHashMap<>();
   private final Map<String, Alarms> alarms = new HashMap<>();
+  private final Map<String, List<String>> lostWrites = new ConcurrentHashMap<>();
+  private boolean hasValueFiles;
   private Duration heartbeatTimeout = Duration.ofMillis(600);
 
   /** A running node and its state. */
@@ -88,6 +94,12 @@ final class TestNodes implements AutoCloseable {
   /** Sets the time without heartbeats after which a follower stands for election. */
   TestNodes heartbeatTimeout(Duration timeout) {
     heartbeatTimeout = timeout;
+    return this;
+  }
+
+  /** Makes the nodes keep their values and their history in files. */
+  TestNodes withValueFiles() {
+    hasValueFiles = true;
     return this;
   }
 
@@ -151,6 +163,11 @@ final class TestNodes implements AutoCloseable {
 
   /** Returns a group that is not started, with a data folder of its own. */
   RaftGroup create(String name, String group, StartMode startMode, PeerNetwork network) {
+    return create(name, group, startMode, network, GroupValues.off());
+  }
+
+  private RaftGroup create(
+      String name, String group, StartMode startMode, PeerNetwork network, GroupValues values) {
     Path data = data(name).resolve(group);
     return new RaftGroup(
         new RaftOptions(
@@ -165,8 +182,7 @@ final class TestNodes implements AutoCloseable {
             16 << 20,
             BatchLimits.DEFAULT),
         network,
-        new MemberSnapshots(
-            data, DataKeys.none(), GroupValues.off(), snapshotEvery, WalObserver.NONE),
+        new MemberSnapshots(data, DataKeys.none(), values, snapshotEvery, WalObserver.NONE),
         codec(name),
         RaftObserver.NONE,
         () -> clocks.getOrDefault(name, LONG_AGO));
@@ -181,8 +197,20 @@ final class TestNodes implements AutoCloseable {
   Running start(String name, StartMode startMode, UnaryOperator<ReplicatedState> between)
       throws IOException {
     PeerNetwork network = network(name);
-    RaftGroup node = create(name, "", startMode, network);
-    StateMachine state = new StateMachine(new Retention(1_000, 1 << 20), ChangeListener.NONE);
+    GroupValues values =
+        hasValueFiles
+            ? new GroupValues(
+                new ValueEnvironment(new ValueOptions(1, 1 << 20, 1, 1 << 20, 0), Runnable::run))
+            : GroupValues.off();
+    RaftGroup node = create(name, "", startMode, network, values);
+    lostWrites.remove(name);
+    node.reportLostWrites(folders -> lostWrites.put(name, folders));
+    StateMachine state =
+        new StateMachine(
+            new Retention(1_000, 1 << 20),
+            RequestLimits.STANDARD,
+            hasValueFiles ? values : ValueStore.HEAP,
+            ChangeListener.NONE);
     LogStart start;
     try {
       start = node.start(between.apply(ReplicatedState.of(state)));
@@ -214,10 +242,17 @@ final class TestNodes implements AutoCloseable {
     Alarms raised =
         alarms.computeIfAbsent(name, _ -> new Alarms(() -> LONG_AGO, (_, _, _, _) -> {}));
     var part = get(name).node().participation();
-    new AlarmRules(raised, heartbeatTimeout).comparison(part.mismatches(), part.clockAheadMillis());
+    AlarmRules rules = new AlarmRules(raised, heartbeatTimeout);
+    rules.lostWrites(lostWrites(name));
+    rules.comparison(part.mismatches(), part.clockAheadMillis());
     return raised.all().stream()
         .map(alarm -> alarm.code() + ": " + alarm.message())
         .collect(Collectors.joining("\n"));
+  }
+
+  /** Returns the folders of lost writes that the node has reported since its start. */
+  List<String> lostWrites(String name) {
+    return lostWrites.getOrDefault(name, List.of());
   }
 
   /** Moves the node's folders away, and lets it join through a member. Waits for equal data. */
@@ -263,6 +298,16 @@ final class TestNodes implements AutoCloseable {
         throw new AssertionError("timed out: " + what);
       }
       LockSupport.parkNanos(PAUSE_NANOS); // other threads need the processor
+    }
+  }
+
+  /** Stops the nodes without a handover, and without a word to the others. */
+  void crash(String... names) throws IOException {
+    for (String name : names) {
+      get(name).network().close();
+    }
+    for (String name : names) {
+      stop(name);
     }
   }
 

@@ -105,6 +105,7 @@ final class OlderNodeTest {
         division,
         new StoredEntries(CIPHER),
         () -> 3,
+        mock(),
         _ -> {});
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))

@@ -22,7 +22,8 @@ public interface DumpSink {
   /**
    * Receives a record.
    *
-   * @param offset the offset of the record in the segment
+   * @param offset the offset of the record in the segment; -1 in a Raft log, which has no durable
+   *     index either
    * @param durableIndex the last entry that was known to be synced when the record was written
    */
   void record(LogEntry entry, long offset, long durableIndex);

@@ -1,11 +1,14 @@
 package io.raftkv.bootstrap.tools.dump;
 
+import io.raftkv.adapters.raft.OfflineRaftMember;
 import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.codec.StorageBatchCodec;
 import io.raftkv.adapters.storage.offline.Progress;
 import io.raftkv.adapters.storage.offline.inspect.Dump;
 import io.raftkv.adapters.storage.offline.inspect.DumpSink;
 import io.raftkv.adapters.storage.offline.restore.MemberFolder;
 import io.raftkv.adapters.storage.offline.restore.StoredShards;
+import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.bootstrap.tools.context.KeyOptions;
 import io.raftkv.bootstrap.tools.context.TerminalProgress;
 import io.raftkv.bootstrap.tools.context.ToolContext;
@@ -17,6 +20,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -91,7 +95,8 @@ public final class DumpCommand implements Callable<Integer> {
         names = "--from",
         required = true,
         paramLabel = "FILE",
-        description = "one segment, snapshot or backup, even of a running server")
+        description =
+            "one segment, snapshot or backup, or a folder in lost-writes, even of a running server")
     private @Nullable Path file;
   }
 
@@ -115,6 +120,10 @@ public final class DumpCommand implements Callable<Integer> {
           ToolException.FAILED, file + " is a pipe or a device; save it to a file, and dump that");
     }
     DataKeys keys = file == null ? key.ofFolder(dataDir()).keys() : key.ofFile(file);
+    if (file != null && Files.isDirectory(file) && !history) {
+      dumpRaftSegments(file, keys);
+      return 0;
+    }
     Dump.Result result;
     try (TerminalProgress progress = tools.progressBesideOutput("Dumping")) {
       result = dump(new Dump.Range(fromIndex, limit, history), keys, tools.out(), progress);
@@ -152,11 +161,41 @@ public final class DumpCommand implements Callable<Integer> {
 
   private Dump.Result dump(Dump.Range range, DataKeys keys, Writer out, Progress progress)
       throws IOException {
-    DumpSink sink = new DumpPrinter(json ? new JsonFormat(out) : new TextFormat(out), values);
+    DumpSink sink = printer(out);
     Path file = location.file;
     return file == null
         ? Dump.ofFolder(MemberFolder.dataIn(dataDir()), keys, range, sink, progress)
         : Dump.ofFile(file, keys, range, sink, progress);
+  }
+
+  private void dumpRaftSegments(Path folder, DataKeys keys) throws IOException {
+    DumpSink sink = printer(tools.out());
+    sink.segment(folder.toString());
+    AtomicLong shown = new AtomicLong();
+    String failure;
+    try {
+      failure =
+          OfflineRaftMember.readSegments(
+              folder,
+              new StorageBatchCodec(),
+              keys,
+              fromIndex - 1,
+              entry -> {
+                if (shown.getAndIncrement() < limit) {
+                  sink.record(entry, -1, -1);
+                }
+              });
+    } catch (UnreadableBytesException e) {
+      failure = String.valueOf(e.getMessage());
+    }
+    tools.flush();
+    if (failure != null) {
+      throw new ToolException(ToolException.FAILED, failure);
+    }
+  }
+
+  private DumpSink printer(Writer out) throws IOException {
+    return new DumpPrinter(json ? new JsonFormat(out) : new TextFormat(out), values);
   }
 
   private Path dataDir() {

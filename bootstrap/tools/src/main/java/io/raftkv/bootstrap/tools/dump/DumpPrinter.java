@@ -87,8 +87,10 @@ final class DumpPrinter implements DumpSink {
       line(
           () -> {
             out.field("index", entry.index());
-            out.field("offset", offset);
-            out.field("durable_index", durableIndex);
+            if (offset >= 0) {
+              out.field("offset", offset);
+              out.field("durable_index", durableIndex);
+            }
             time("proposed_at", entry.batch().proposedAtMillis());
             out.position(number, commands.size());
             command(commands.get(number - 1));
