@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A channel to a node of any version, which falls back from the framed protocol to gRPC. A node of
  * an earlier version speaks gRPC, during an upgrade. From time to time the framed protocol is tried
- * again, since the node may have been upgraded.
+ * again, since the node may have been upgraded. Appends do not try it while gRPC works for them,
+ * because they cannot fall back.
  */
 final class NegotiatingChannel implements PeerChannel {
   private static final long TRIED_AGAIN_NANOS = Duration.ofSeconds(5).toNanos();
@@ -43,7 +44,7 @@ final class NegotiatingChannel implements PeerChannel {
     this.grpc = grpc;
   }
 
-  private boolean speaksGrpc() {
+  private boolean skipsFrames() {
     return speaksGrpc
         && System.nanoTime() - since < (grpcFails ? AFTER_FAILURE_NANOS : TRIED_AGAIN_NANOS);
   }
@@ -55,12 +56,18 @@ final class NegotiatingChannel implements PeerChannel {
   }
 
   private <T> CompletableFuture<T> call(Function<PeerChannel, CompletableFuture<T>> call) {
-    return speaksGrpc()
+    return skipsFrames()
         ? callGrpc(call)
         : call.apply(frames)
+            .thenApply(this::noteFramesWork)
             .exceptionallyCompose(
                 error ->
                     isOfOlderNode(error) ? callGrpc(call) : CompletableFuture.failedFuture(error));
+  }
+
+  private <T> T noteFramesWork(T response) {
+    speaksGrpc = false;
+    return response;
   }
 
   private boolean isOfOlderNode(Throwable error) {
@@ -82,7 +89,7 @@ final class NegotiatingChannel implements PeerChannel {
   @Override
   public InputStream snapshot(String group, byte[] request, Duration silence) throws IOException {
     try {
-      return (speaksGrpc() ? grpc : frames).snapshot(group, request, silence);
+      return (skipsFrames() ? grpc : frames).snapshot(group, request, silence);
     } catch (LegacyPeerException e) {
       return grpc.snapshot(group, request, silence);
     }
@@ -103,11 +110,13 @@ final class NegotiatingChannel implements PeerChannel {
   @Override
   public void append(
       AppendEntriesRequestProto request, BiConsumer<AppendEntriesReplyProto, Throwable> callback) {
-    if (speaksGrpc()) {
+    if (speaksGrpc) {
       grpc.append(
           request,
           (reply, error) -> {
-            grpcFails = error != null;
+            if (error != null) {
+              speaksGrpc = false;
+            }
             callback.accept(reply, error);
           });
       return;
@@ -131,7 +140,7 @@ final class NegotiatingChannel implements PeerChannel {
 
   @Override
   public boolean isFlowing() {
-    return (speaksGrpc() ? grpc : frames).isFlowing();
+    return (speaksGrpc ? grpc : frames).isFlowing();
   }
 
   @Override
@@ -141,6 +150,6 @@ final class NegotiatingChannel implements PeerChannel {
 
   @Override
   public boolean announce(AppendEntriesRequestProto heartbeat) {
-    return !speaksGrpc() && frames.announce(heartbeat);
+    return !speaksGrpc && frames.announce(heartbeat);
   }
 }
