@@ -111,7 +111,7 @@ final class FollowerAppender extends LogAppenderBase {
    *
    * @param first its first entry; {@link RaftLog#INVALID_LOG_INDEX} if it is a heartbeat
    */
-  private record Request(long first, int bytes, Timestamp sent) {
+  private record Request(long first, int bytes) {
     boolean hasEntries() {
       return first != RaftLog.INVALID_LOG_INDEX;
     }
@@ -336,7 +336,7 @@ final class FollowerAppender extends LogAppenderBase {
     int bytes = entries == 0 ? 0 : request.getSerializedSize();
     bytesUnderWay += bytes;
     openHeartbeat = entries == 0 ? callId : NO_CALL;
-    underWay.put(callId, new Request(first, bytes, Timestamp.currentTime()));
+    underWay.put(callId, new Request(first, bytes));
     getFollower().updateLastRpcSendTime(entries == 0);
     present.append(
         request,
@@ -366,10 +366,8 @@ final class FollowerAppender extends LogAppenderBase {
     FollowerInfo follower = getFollower();
     long first = follower.getNextIndex();
     TermIndex previous = getPrevious(first);
-    if (previous == null
-        && first > RaftLog.LEAST_VALID_LOG_INDEX
-        && first != follower.getSnapshotIndex() + 1) {
-      return null; // the follower needs a snapshot
+    if (previous == null && shouldInstallSnapshot(true)) {
+      return null;
     }
     List<LogEntryProto> entries = readFrom(first);
     return entries.isEmpty()
@@ -522,41 +520,31 @@ final class FollowerAppender extends LogAppenderBase {
     wakeUps.release();
   }
 
+  /** Ratis's own reads and its leader lease are not used, so they learn of no response. */
   private void handle(long callId, AppendEntriesReplyProto reply) {
-    Request request;
-    synchronized (lock) {
-      request = end(callId);
-    }
     FollowerInfo follower = getFollower();
+    boolean isAccepted = reply.getResult() == AppendResult.SUCCESS;
+    boolean logsDiffer = reply.getResult() == AppendResult.INCONSISTENCY;
     follower.updateLastRpcResponseTime();
-    if (request != null) {
-      follower.updateLastRespondedAppendEntriesSendTime(request.sent());
+    follower.getErrorState().updateErrorCount(logsDiffer);
+    boolean hasMore;
+    synchronized (lock) {
+      Request request = end(callId);
+      hasMore = isAccepted && advance(request, reply.getMatchIndex());
+      if (logsDiffer && request != null) { // else an earlier request has had the same response
+        clear();
+        follower.setNextIndex(getNextIndexForInconsistency(request.first(), reply.getNextIndex()));
+      }
     }
-    follower.getErrorState().updateErrorCount(reply.getResult() == AppendResult.INCONSISTENCY);
-    switch (reply.getResult()) {
-      case SUCCESS -> {
-        getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
-        if (advance(request, reply.getMatchIndex())) {
-          acknowledged.accept(this); // takes the server's lock, which must come before ours
-        }
-      }
-      case NOT_LEADER -> {
-        if (onFollowerTerm(reply.getTerm())) {
-          return;
-        }
-      }
-      case INCONSISTENCY -> {
-        if (request != null) { // else an earlier request has had the same response
-          synchronized (lock) {
-            clear();
-            follower.setNextIndex(
-                getNextIndexForInconsistency(request.first(), reply.getNextIndex()));
-          }
-        }
-      }
-      case UNRECOGNIZED -> LOG.warn("{}: the follower gave an unknown answer", this);
+    // These calls may take the server's lock, which must come before ours.
+    if (isAccepted) {
+      getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
+    } else if (!logsDiffer && onFollowerTerm(reply.getTerm())) {
+      return;
     }
-    getLeaderState().onAppendEntriesReply(this, reply);
+    if (hasMore) {
+      acknowledged.accept(this);
+    }
     if (!keepsUp || hasAppendEntries() || awaitsCommit()) {
       notifyLogAppender();
     }
@@ -575,21 +563,20 @@ final class FollowerAppender extends LogAppenderBase {
   }
 
   /**
-   * Notes that the follower has the log up to the index, and returns whether that is new.
+   * Notes that the follower has the log up to the index, and returns whether that is new. The
+   * caller holds the lock.
    *
    * @param request null if its entries are sent again already; the next index may then jump
    */
   private boolean advance(@Nullable Request request, long matchIndex) {
     FollowerInfo follower = getFollower();
-    synchronized (lock) {
-      boolean isNew = follower.updateMatchIndex(matchIndex);
-      if (isNew) {
-        follower.updateNextIndex(matchIndex + 1);
-      }
-      keepsUp =
-          request != null && follower.getMatchIndex() + BEHIND_MAX >= getRaftLog().getNextIndex();
-      return isNew;
+    boolean isNew = follower.updateMatchIndex(matchIndex);
+    if (isNew) {
+      follower.updateNextIndex(matchIndex + 1);
     }
+    keepsUp =
+        request != null && follower.getMatchIndex() + BEHIND_MAX >= getRaftLog().getNextIndex();
+    return isNew;
   }
 
   /**
@@ -602,13 +589,16 @@ final class FollowerAppender extends LogAppenderBase {
       installingMillis = INSTALLING_MILLIS;
       return false;
     }
+    var notice = newInstallSnapshotNotificationRequest(first);
+    if (!isRunning()) {
+      return true; // the notice has the replica's present term, which may be the next leader's
+    }
     try {
       getFollower().updateLastRpcSendTime(false);
       handle(
           transport
               .channel(getFollowerId())
-              .notifyInstallSnapshot(
-                  newInstallSnapshotNotificationRequest(first), transport.deadline())
+              .notifyInstallSnapshot(notice, transport.deadline())
               .get(),
           first.getIndex());
     } catch (ExecutionException e) {

@@ -34,11 +34,13 @@ import java.util.function.LongConsumer;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.Timestamp;
@@ -327,5 +329,21 @@ final class FollowerAppenderTest {
     runOnce();
     verify(channel).announce(heartbeat);
     assertEquals(1, responses.size());
+  }
+
+  /** The follower would take this node for the leader of that term, and refuse the real one. */
+  @Test
+  void aDeposedLeaderSendsNoNoticeWithTheTermOfItsSuccessor() throws Exception {
+    doReturn(true).when(sender).isRunning();
+    doReturn(TermIndex.valueOf(1, ENTRY)).when(sender).shouldNotifyToInstallSnapshot();
+    doAnswer(
+            _ -> {
+              doReturn(false).when(sender).isRunning();
+              return InstallSnapshotRequestProto.newBuilder().setLeaderTerm(2).build();
+            })
+        .when(sender)
+        .newInstallSnapshotNotificationRequest(any());
+    sender.run();
+    verify(channel, never()).notifyInstallSnapshot(any(), any());
   }
 }

@@ -82,7 +82,7 @@ final class LeaderEvents {
     }
   }
 
-  /** Returns whether a check would find nothing to do. All our voters have the same priority. */
+  /** Returns whether a check would find nothing to do. */
   private boolean isSettled(long silenceMillisMax) {
     List<RaftPeerId> heard =
         leader
@@ -96,14 +96,13 @@ final class LeaderEvents {
         && leader.server.getRaftConf().hasMajority(heard, leader.server.getId());
   }
 
+  /** A leader without a majority steps down, even while a new member catches up. */
   private void check() {
     synchronized (leader.server) {
       if (leader.isRunning()) {
         alarm.set(leader.server.getMaxTimeoutMs(), this::awaitSilence);
-        if (leader.inStagingState()) {
+        if (leader.checkLeadership() && leader.inStagingState()) {
           leader.checkStaging();
-        } else if (leader.checkLeadership()) {
-          leader.checkPeersForYieldingLeader();
         }
       }
     }

@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.metrics.SegmentedRaftLogMetrics;
@@ -12,7 +14,6 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.ExtensionRegistryLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
-import org.apache.ratis.util.FileUtils;
 import org.apache.ratis.util.SizeInBytes;
 
 /**
@@ -33,10 +34,21 @@ final class SegmentIndexes {
       SegmentedRaftLogMetrics metrics,
       SegmentedRaftLogCache caller)
       throws IOException {
-    if (isCached || range.isOpen()) {
-      return LogSegment.loadSegment(storage, file, range, entryMax, isCached, consumer, metrics);
+    if (!isCached && !range.isOpen()) {
+      LogSegment segment = LogSegment.newLogSegment(storage, range, entryMax, metrics);
+      List<LogEntryProto> withoutBatch = index(file, range, segment);
+      if (segment.getTotalFileSize() == file.length()) { // else Ratis has to repair the file
+        withoutBatch.forEach(consumer);
+        return segment;
+      }
     }
-    LogSegment segment = LogSegment.newLogSegment(storage, range, entryMax, metrics);
+    return LogSegment.loadSegment(storage, file, range, entryMax, isCached, consumer, metrics);
+  }
+
+  /** Adds the file's entries to the segment, and returns those that have no batch. */
+  private static List<LogEntryProto> index(File file, LogSegmentStartEnd range, LogSegment segment)
+      throws IOException {
+    List<LogEntryProto> withoutBatch = new ArrayList<>();
     try (Arena arena = Arena.ofConfined();
         FileChannel channel = FileChannel.open(file.toPath())) {
       ByteBuffer bytes =
@@ -50,13 +62,10 @@ final class SegmentIndexes {
         in.skipRawBytes(Integer.BYTES);
         segment.append(false, entry, LogSegment.Op.LOAD_SEGMENT_FILE, true);
         if (!entry.hasStateMachineLogEntry()) { // Ratis keeps these beyond the mapping's end
-          consumer.accept(LogEntryProto.parseFrom(entry.toByteArray()));
+          withoutBatch.add(LogEntryProto.parseFrom(entry.toByteArray()));
         }
       }
     }
-    if (file.length() > segment.getTotalFileSize()) {
-      FileUtils.truncateFile(file, segment.getTotalFileSize());
-    }
-    return segment;
+    return withoutBatch;
   }
 }
