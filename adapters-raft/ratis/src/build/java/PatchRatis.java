@@ -97,11 +97,12 @@ final class PatchRatis {
     clear(ACC_PRIVATE, IMPL + "ServerState", "server");
 
     String server = IMPL + "RaftServerImpl";
+    redirect(server, "changeToFollower", "ServerState.updateCurrentTerm", IMPL + "Terms");
     String members = IMPL + "Configurations";
     redirect(server, "appendEntriesAsync", "ServerState.updateConfiguration", members);
     redirect(server, "notifyTruncatedLogEntry", "ServerState.truncate", members);
 
-    clear(ACC_PRIVATE, IMPL + "LeaderStateImpl", "updateCommit", "updateSenders");
+    clear(ACC_PRIVATE, IMPL + "LeaderStateImpl", "updateCommit", "updateSenders", "currentTerm");
     clear(ACC_PRIVATE, IMPL + "RaftServerImpl", "lifeCycle", "serverExecutor", "clientExecutor");
     clear(ACC_PRIVATE, IMPL + "RaftServerProxy", "implExecutor", "executor");
     clear(ACC_PRIVATE, LOG + "SegmentedRaftLog", "fileLogWorker");
@@ -125,7 +126,7 @@ final class PatchRatis {
     redirect(leader, "stop", "LeaderStateImpl$SenderList.stopAll", events);
     redirect(leader, ".*", "LeaderStateImpl$EventQueue.submit", events);
     clear(ACC_PRIVATE, leader, "server", "updateCommitEvent", "getMajorityMin", "prepare");
-    clear(ACC_PRIVATE, leader, "checkStaging", "checkPeersForYieldingLeader");
+    clear(ACC_PRIVATE, leader, "checkStaging");
     clear(ACC_PRIVATE, leader + "$MinMajorityMax", "majority");
 
     String appender = "server/leader/LogAppenderDaemon";

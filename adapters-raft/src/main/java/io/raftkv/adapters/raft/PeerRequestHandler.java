@@ -193,13 +193,9 @@ final class PeerRequestHandler implements PeerHandler {
     return clusterId.equals(identity.clusterId());
   }
 
-  /**
-   * Returns the term of this node, or -1. A node that was put back to an earlier state has an
-   * earlier term, which proves nothing.
-   */
   private long term(UUID clusterId) {
     Replica replica = current.get();
-    return replica == null || !isOurCluster(clusterId) || limit.isUnknown() ? -1 : replica.term();
+    return replica == null || !isOurCluster(clusterId) ? -1 : replica.confirmingTerm();
   }
 
   @Override

@@ -44,6 +44,13 @@ public final class Race {
     Lincheck.runConcurrentTest(Integer.getInteger("raftkv.interleavings", interleavings), scenario);
   }
 
+  /** Makes Lincheck interrupt these classes. It overlooks those that only untraced steps create. */
+  public static void trace(Class<?>... types) {
+    for (Class<?> type : types) {
+      LincheckInstrumentation.INSTANCE.ensureClassHierarchyIsTransformed(type);
+    }
+  }
+
   /** Returns the result of a fake's step, which Lincheck neither traces nor interrupts. */
   public static <T> T untraced(Supplier<T> step) {
     return AnalysisSectionsKt.runInsideIgnoredSection(step::get);

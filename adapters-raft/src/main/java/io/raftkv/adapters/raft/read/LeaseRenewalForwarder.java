@@ -61,14 +61,15 @@ public final class LeaseRenewalForwarder implements LeaseRenewer, LeaderTerm {
   @Override
   public long current() {
     ReplicaInfo info = current.info();
-    return info != null && info.leads() && info.leaderReady() ? info.term() : LeaderTerm.NONE;
+    return info != null && info.leaderReady() ? info.term() : LeaderTerm.NONE;
   }
 
   @Override
   public CompletableFuture<Long> confirmed() {
+    long term = current(); // the node may lead a later term when the confirmation ends
     return confirmation
         .confirm()
-        .thenApply(index -> index.isPresent() ? current() : LeaderTerm.NONE);
+        .thenApply(index -> index.isPresent() && current() == term ? term : LeaderTerm.NONE);
   }
 
   @Override

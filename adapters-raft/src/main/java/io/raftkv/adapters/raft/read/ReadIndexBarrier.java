@@ -272,7 +272,8 @@ public final class ReadIndexBarrier implements ReadBarrier {
       return CompletableFuture.completedFuture(OptionalLong.empty());
     }
     PeerMessage request =
-        new PeerMessage.ReadIndex(clusterId, identity.nodeId(), replica.term(), applied.get());
+        new PeerMessage.ReadIndex(
+            clusterId, identity.nodeId(), replica.confirmingTerm(), applied.get());
     return peers
         .call(leader, request, leaderTimeout)
         .thenApply(

@@ -17,6 +17,7 @@ import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.Configurations;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,21 +37,32 @@ final class Administration {
     this.callIds = callIds;
   }
 
-  /** Changes the members, if this node leads and the members are still {@code from}. */
-  CompletableFuture<AdminResult> change(RaftGroupId groupId, Members from, Members to) {
+  /**
+   * Changes the members, if this node leads and the members are still {@code from}. At most one
+   * voter may come or go: a new leader leaves a joint configuration without committing it, which is
+   * safe only if each old majority overlaps each new one.
+   */
+  CompletableFuture<AdminResult> change(RaftServer.Division replica, Members from, Members to) {
+    long staying = from.names().stream().filter(to.addresses()::containsKey).count();
+    if ((from.names().size() - staying) + (to.names().size() - staying) > 1) {
+      return CompletableFuture.completedFuture(
+          new AdminResult.Failed("only one voter can be added or removed at a time"));
+    }
     return request(
         () ->
-            server.setConfigurationAsync(
+            Configurations.replace(
+                replica,
+                from.index(),
                 new SetConfigurationRequest(
                     clientId,
                     server.getId(),
-                    groupId,
+                    replica.getMemberId().getGroupId(),
                     callIds.incrementAndGet(),
                     SetConfigurationRequest.Arguments.newBuilder()
                         .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
                         .setServersInCurrentConf(Members.peers(from.addresses()))
                         .setListenersInCurrentConf(Members.peers(from.learners()))
-                        .setServersInNewConf(to.votingPeers(newPriority(groupId)))
+                        .setServersInNewConf(to.votingPeers(newPriority(replica)))
                         .setListenersInNewConf(Members.peers(to.learners()))
                         .build())));
   }
@@ -60,8 +72,8 @@ final class Administration {
    * it together with a change of priorities. All members get the same priority, so no member is
    * preferred.
    */
-  private int newPriority(RaftGroupId groupId) throws IOException {
-    return server.getDivision(groupId).getRaftConf().getCurrentPeers().stream()
+  private static int newPriority(RaftServer.Division replica) {
+    return replica.getRaftConf().getCurrentPeers().stream()
             .anyMatch(peer -> peer.getPriority() == 0)
         ? 1
         : 0;

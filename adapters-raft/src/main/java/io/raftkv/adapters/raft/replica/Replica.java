@@ -1,6 +1,7 @@
 package io.raftkv.adapters.raft.replica;
 
 import io.raftkv.adapters.raft.log.StoredEntries;
+import io.raftkv.adapters.raft.log.VoteLimit;
 import io.raftkv.application.api.admin.Leadership;
 import io.raftkv.application.port.log.BatchCipher;
 import io.raftkv.domain.command.CommandBatch;
@@ -28,7 +29,6 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.InjectedRpcType;
-import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.Configurations;
@@ -36,10 +36,12 @@ import org.apache.ratis.server.impl.Elections;
 import org.apache.ratis.server.impl.Followers;
 import org.apache.ratis.server.impl.GroupThreads;
 import org.apache.ratis.server.impl.ServerPools;
+import org.apache.ratis.server.impl.TermState;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.segmented.Segments;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.ExitUtils;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +56,7 @@ public final class Replica implements Closeable {
   private final ReplicaNetwork network;
   private final BatchCipher cipher;
   private final ReplicaEvents events;
+  private final VoteLimit limit;
   private final PendingProposals proposals;
   private final ReplicaStateMachine stateMachine;
   private final ClientId clientId = ClientId.randomId();
@@ -76,6 +79,7 @@ public final class Replica implements Closeable {
     this.stateMachine = stateMachine;
     cipher = ports.cipher();
     events = ports.events();
+    limit = ports.limit();
     this.server = server;
     this.network = network;
     this.proposals = proposals;
@@ -255,31 +259,46 @@ public final class Replica implements Closeable {
     if (open == null || !open.getInfo().isAlive()) {
       return null;
     }
-    var info = open.getInfo();
-    var log = open.getRaftLog();
-    RaftPeerId leader = info.getLeaderId();
+    while (true) {
+      TermState state = TermState.of(open);
+      ReplicaInfo info = info(open, state, logIsBusy);
+      if (state.term() == open.getInfo().getCurrentTerm()) {
+        return info; // else the log and the members may be those of a later leader
+      }
+    }
+  }
+
+  private @Nullable ReplicaInfo info(RaftServer.Division open, TermState state, boolean logIsBusy) {
+    RaftLog log = open.getRaftLog();
+    long commitIndex = log.getLastCommittedIndex(); // first, so that it covers no replaced entry
     TermIndex last;
     try {
       last = logIsBusy ? lastEntry : log.getLastEntryTermIndex();
     } catch (IllegalStateException closed) {
       return null; // a leader closes its log when a write fails
     }
-    lastEntry = last;
+    if (!logIsBusy) {
+      lastEntry = last;
+    }
+    if (last == null) {
+      SnapshotInfo snapshot = open.getStateMachine().getLatestSnapshot();
+      last = snapshot == null ? TermIndex.INITIAL_VALUE : snapshot.getTermIndex();
+    }
     return new ReplicaInfo(
-        info.isLeader(),
-        info.isLeaderReady(),
-        role(info),
-        leader == null ? null : leader.toString(),
-        info.getCurrentTerm(),
-        log.getLastCommittedIndex(),
-        last == null ? log.getSnapshotIndex() : last.getIndex(),
-        last == null ? open.getStateMachine().getLastAppliedTermIndex().getTerm() : last.getTerm(),
+        state.leads(),
+        state.isReady(),
+        role(state),
+        Objects.toString(state.leaderId(), null),
+        state.term(),
+        commitIndex,
+        last.getIndex(),
+        last.getTerm(),
         log.getStartIndex(),
         members(open.getRaftConf()));
   }
 
-  private static String role(DivisionInfo info) {
-    return switch (info.getCurrentRole()) {
+  private static String role(TermState state) {
+    return switch (state.role()) {
       case LEADER -> Leadership.LEADER;
       case CANDIDATE -> Leadership.CANDIDATE;
       default -> Leadership.FOLLOWER;
@@ -371,6 +390,16 @@ public final class Replica implements Closeable {
   }
 
   /**
+   * Returns the term with which this node confirms a leader for reads, or -1. A node that was put
+   * back to an earlier state may have voted in a later term, so its term proves nothing.
+   */
+  public long confirmingTerm() {
+    long least = limit.required().term(); // no term reaches that of an unknown end
+    long term = term();
+    return term < least ? -1 : term;
+  }
+
+  /**
    * Tells a follower the commit index at once, if this node leads. Since {@code log.metadata} is
    * off, the follower would else learn it with the next entry, or with the next heartbeat: within a
    * second. The message may get lost, so a follower that waits asks again.
@@ -431,7 +460,7 @@ public final class Replica implements Closeable {
     return open == null
         ? CompletableFuture.completedFuture(new AdminResult.NotLeader())
         : administration
-            .change(open.getMemberId().getGroupId(), from, to)
+            .change(open, from, to)
             .whenComplete((_, _) -> Configurations.endStaging(open));
   }
 

@@ -3,8 +3,8 @@ package io.raftkv.adapters.raft.replica;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Raft state of a replica at one moment. The values are read one after the other, and need not
- * fit together.
+ * The Raft state of a replica within one term. The role and the leader are those of that term. The
+ * commit index is read after them, and before the log's end and the members.
  *
  * @param leaderReady whether the replica leads and has applied all entries committed before
  * @param role leader, follower or candidate

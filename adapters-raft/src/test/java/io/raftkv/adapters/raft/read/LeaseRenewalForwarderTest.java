@@ -16,12 +16,14 @@ import io.raftkv.adapters.raft.peer.PeerCalls;
 import io.raftkv.adapters.raft.replica.Members;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import io.raftkv.application.api.Refusal;
+import io.raftkv.application.port.log.LeaderTerm;
 import io.raftkv.application.port.log.LeaseRenewer.Request;
 import io.raftkv.application.port.log.LeaseRenewer.Response;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -65,6 +67,26 @@ final class LeaseRenewalForwarderTest {
     assertEquals(
         new Response.Remaining(List.of(1_000L)),
         node(2, CompletableFuture.completedFuture(older)).send(RENEWAL).join());
+  }
+
+  @Test
+  void aConfirmationSaysNothingOfALaterTerm() {
+    CurrentReplica current = mock();
+    LeaderConfirmation confirmation = mock();
+    CompletableFuture<OptionalLong> round = new CompletableFuture<>();
+    when(confirmation.confirm()).thenReturn(round);
+    LeaderTerm leader =
+        new LeaseRenewalForwarder(mock(), mock(), current, mock(), confirmation, Duration.ZERO);
+    when(current.info()).thenReturn(leading(1));
+    CompletableFuture<Long> confirmed = leader.confirmed();
+    when(current.info()).thenReturn(leading(3));
+    round.complete(OptionalLong.of(1));
+    assertEquals(LeaderTerm.NONE, confirmed.join());
+    assertEquals(3, leader.confirmed().join());
+  }
+
+  private static ReplicaInfo leading(long term) {
+    return new ReplicaInfo(true, true, "leader", "n1", term, 1, 1, term, 0, Members.NONE);
   }
 
   /** Returns a node whose peer has this format, and gives this response. */

@@ -3,6 +3,7 @@ package io.raftkv.adapters.raft.replica;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -14,6 +15,7 @@ import static org.mockito.Mockito.timeout;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
+import io.raftkv.adapters.raft.log.LogPosition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -207,6 +209,50 @@ final class NewReplicaTest extends ReplicaTestCase {
     try (Replica replica = create(Duration.ofHours(1))) {
       configure(List.of("n1", "n2", "n3"), List.of(), List.of("n1", "n2"), List.of("n3"));
       assertEquals(Set.of("n2", "n3"), followersAfterElection(replica));
+    }
+  }
+
+  @Test
+  void twoVotersCannotChangeAtOnce() throws Exception {
+    try (Replica replica = create(Duration.ofHours(1))) {
+      Members two = replica.members();
+      Members three = two.with("n3", "n3:1", false);
+      Members four = three.with("n4", "n4:1", false);
+      var refused = new AdminResult.Failed("only one voter can be added or removed at a time");
+      assertEquals(refused, replica.change(two, four).get());
+      assertEquals(refused, replica.change(four, two).get());
+      assertEquals(refused, replica.change(two, three.without("n2")).get());
+      assertEquals(new AdminResult.NotLeader(), replica.change(two, three).get());
+    }
+  }
+
+  @Test
+  void anOutdatedListOfMembersUndoesNoChangeOfAnAddress() throws Exception {
+    try (Replica replica = create(Duration.ofHours(1))) {
+      configure(List.of("n1"), List.of(), List.of(), List.of());
+      assertEquals(Set.of(), followersAfterElection(replica));
+      while (!divisionOf(replica).getInfo().isLeaderReady()
+          && !Thread.currentThread().isInterrupted()) {
+        LockSupport.parkNanos(1_000_000);
+      }
+      Members before = replica.members();
+      assertEquals(
+          new AdminResult.Done(), replica.change(before, before.with("n1", "n1:2", false)).get());
+      assertInstanceOf(AdminResult.Failed.class, replica.change(before, before).get());
+      assertEquals("n1:2", replica.members().address("n1"));
+    }
+  }
+
+  @Test
+  void aRestoredCopyConfirmsNoLeaderUntilItHasThePresentTerm() throws Exception {
+    try (Replica replica = create(Duration.ofHours(1))) {
+      limit.require(LogPosition.UNKNOWN);
+      assertEquals(AppendResult.SUCCESS, send(append(1).setLeaderCommit(-1)));
+      assertEquals(-1, replica.confirmingTerm());
+      limit.require(new LogPosition(2, 7));
+      assertEquals(-1, replica.confirmingTerm());
+      assertEquals(AppendResult.SUCCESS, send(append(2).setLeaderCommit(-1)));
+      assertEquals(2, replica.confirmingTerm());
     }
   }
 

@@ -62,6 +62,7 @@ abstract class ReplicaTestCase {
                   : RETURNS_MOCKS.answer(call));
   final ReplicatedState state = mock();
   final BatchCodec codec = mock();
+  final VoteLimit limit = new VoteLimit();
   @TempDir Path folder;
   long admitted = -1;
   int entryBytesMax = 1 << 16;
@@ -94,13 +95,7 @@ abstract class ReplicaTestCase {
             LogPosition.NONE,
             admitted),
         new ReplicaPorts(
-            state,
-            mock(),
-            codec,
-            InvertingCipher.NONE,
-            new AppliedIndex(),
-            new VoteLimit(),
-            mock()),
+            state, mock(), codec, InvertingCipher.NONE, new AppliedIndex(), limit, mock()),
         new ReplicaNetwork("n1:1", "shard-1", groups, connections),
         recovered,
         MEMBERS);

@@ -2,9 +2,12 @@ package org.apache.ratis.server.impl;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 
@@ -27,6 +30,24 @@ public final class Configurations {
         server.getRole().transitionRole(RaftPeerRole.FOLLOWER);
       }
     }
+  }
+
+  /**
+   * Changes the members, if they are still those of this entry. Ratis compares only their names, so
+   * it would undo a change of addresses or registrations.
+   */
+  public static CompletableFuture<RaftClientReply> replace(
+      RaftServer.Division division, long index, SetConfigurationRequest request) {
+    RaftServerImpl server = (RaftServerImpl) division;
+    return server.executeSubmitServerRequestAsync(
+        () -> {
+          synchronized (server) {
+            if (server.getInfo().isLeader() && server.getRaftConf().getLogEntryIndex() != index) {
+              throw new IOException("the members or the leader have changed meanwhile; retry");
+            }
+            return server.setConfigurationAsync(request);
+          }
+        });
   }
 
   private static boolean isListener(RaftServerImpl server, RaftPeerId member) {

@@ -28,4 +28,12 @@ public final class Terms {
       throw new UncheckedIOException(e);
     }
   }
+
+  /** Forgets the leader before the term rises, so that no {@link TermState} has an earlier one. */
+  static boolean updateCurrentTerm(ServerState state, long term, RaftServerImpl server) {
+    if (term > state.getCurrentTerm()) {
+      state.setLeader(null, "a later term begins");
+    }
+    return state.updateCurrentTerm(term);
+  }
 }
