@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -31,6 +32,11 @@ final class RaftRules {
   private final Map<SimulatedNode, Set<TermIndex>> sent = new HashMap<>();
   private final Set<SimulatedNode> paused = new HashSet<>();
 
+  /** The last entry that each set of voters may commit. */
+  private final Map<Set<String>, Long> voterSets = new HashMap<>();
+
+  private LogEntryProto newestMembers = LogEntryProto.getDefaultInstance();
+
   /** A leader, with the entries of its log that it has named so far, by index. */
   private record Leader(SimulatedNode node, Map<Long, TermIndex> log) {}
 
@@ -40,6 +46,11 @@ final class RaftRules {
   RaftRules(List<SimulatedNode> nodes, Trace trace) {
     this.nodes = nodes;
     this.trace = trace;
+  }
+
+  /** Lets a majority of these voters commit entries up to the index. */
+  synchronized void allowCommits(Set<String> voters, long lastIndex) {
+    voterSets.put(voters, lastIndex);
   }
 
   /** Checks a request for a vote, and returns the check of its responses. */
@@ -85,6 +96,7 @@ final class RaftRules {
       named.add(TermIndex.valueOf(request.getPreviousLog()));
     }
     checkLeader(leader, request.getLeaderTerm(), named, request.getLeaderCommit());
+    request.getEntriesList().forEach(this::noteMembers);
     if (!entries.isEmpty()
         && !sent.computeIfAbsent(follower, _ -> new HashSet<>()).add(entries.getLast())
         && follower.disk().syncs().isOn()
@@ -100,6 +112,21 @@ final class RaftRules {
         }
       }
     };
+  }
+
+  private void noteMembers(LogEntryProto entry) {
+    if (entry.hasConfigurationEntry()
+        && TermIndex.valueOf(entry).compareTo(TermIndex.valueOf(newestMembers)) > 0) {
+      if (entry.getTerm() > newestMembers.getTerm()
+          && newestMembers.getConfigurationEntry().getOldPeersCount() > 0) {
+        trace.count(Event.LEADER_ELECTED_IN_JOINT_CONFIGURATION);
+      }
+      newestMembers = entry;
+    }
+  }
+
+  private static boolean isMajority(List<SimulatedNode> some, Set<String> voters) {
+    return 2 * some.stream().filter(node -> voters.contains(node.name())).count() > voters.size();
   }
 
   private void checkLeader(SimulatedNode node, long term, List<TermIndex> named, long commitIndex) {
@@ -122,7 +149,8 @@ final class RaftRules {
     if (committed != null) {
       commits.putIfAbsent(commitIndex, new Commit(committed, term));
       var holders = nodes.stream().filter(each -> each.disk().hasSynced(committed)).toList();
-      if (2 * holders.size() <= nodes.size()) {
+      if (voterSets.entrySet().stream()
+          .noneMatch(set -> commitIndex <= set.getValue() && isMajority(holders, set.getKey()))) {
         trace.fail(
             "a commit without a majority: "
                 + (node + " commits " + committed + ", which only " + holders + " have synced"));

@@ -24,7 +24,8 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Clusters of three and five real nodes keep Raft's rules, lose no acknowledged write and make
- * progress, whatever their network and disks do. {@code -Draftkv.log=info} shows the nodes' logs.
+ * progress, whatever their network and disks do, and while their members change. {@code
+ * -Draftkv.log=info} shows the nodes' logs.
  */
 @Isolated
 final class RaftSimulationTest {
@@ -40,6 +41,7 @@ final class RaftSimulationTest {
               Event.UNSYNCED_ENTRY_SENT_AGAIN,
               Event.VOTE_REQUESTED_DURING_APPEND,
               Event.LOG_TRUNCATED,
+              Event.LEADER_ELECTED_IN_JOINT_CONFIGURATION,
               Event.SNAPSHOT_FETCHED,
               Event.REPLICA_REOPENED));
 

@@ -132,7 +132,7 @@ final class SimulatedDisk {
 
   /** Notes that the flush mark is on disk as it is now. */
   synchronized void noteMarkSynced() throws IOException {
-    FlushMark.Content now = FlushMark.read(group());
+    FlushMark.Content now = hasLog() ? FlushMark.read(group()) : null;
     if (now != null) { // else it is just being created or written
       mark = now;
     }
@@ -188,6 +188,10 @@ final class SimulatedDisk {
 
   /** Replaces the real files by the synced ones. The node must be closed. */
   synchronized void restorePower() throws IOException {
+    off = false;
+    if (!hasLog()) {
+      return;
+    }
     try (Stream<Path> files = Files.list(log())) {
       for (Path file : files.toList()) {
         Files.delete(file);
@@ -199,9 +203,14 @@ final class SimulatedDisk {
       inodes.put(keyOf(file.getKey()), file.getValue());
       parse(file.getKey(), file.getValue());
     }
-    FlushMark.Content synced = Objects.requireNonNull(mark, "the node has no flush mark");
-    FlushMark.create(group(), synced.flushed(), synced.required()).close();
-    off = false;
+    if (mark != null) { // else the node has just been admitted
+      FlushMark.create(group(), mark.flushed(), mark.required()).close();
+    }
+  }
+
+  /** Returns false while the node waits to be admitted. */
+  synchronized boolean hasLog() {
+    return log != null;
   }
 
   /** Returns the folder of the log. */

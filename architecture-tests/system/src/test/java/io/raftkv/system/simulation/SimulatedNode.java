@@ -37,6 +37,8 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -69,6 +71,7 @@ final class SimulatedNode {
   private final List<SnapshotStore> snapshots = new CopyOnWriteArrayList<>(); // one for each start
   private CompletableFuture<Void> startOrStop = CompletableFuture.completedFuture(null);
   private volatile LeaderPreference preference = LeaderPreference.NEUTRAL;
+  private volatile boolean isLeaving;
   private volatile @Nullable Running running;
   private volatile @Nullable Thread logThread;
 
@@ -113,6 +116,21 @@ final class SimulatedNode {
     preference = next;
   }
 
+  void expectRemoval() {
+    isLeaving = true;
+  }
+
+  boolean isLeaving() {
+    return isLeaving;
+  }
+
+  /** Fails the run, unless the node has only learned of its removal. */
+  void noteTrouble(String trouble) {
+    if (!isLeaving || !trouble.contains("removed")) {
+      trace.fail(name + " " + trouble);
+    }
+  }
+
   boolean leads() {
     Running now = running;
     return now != null && now.group().cluster().leadership().isLeader();
@@ -137,14 +155,17 @@ final class SimulatedNode {
     logThread = Thread.currentThread();
   }
 
-  void startIfDown(Map<String, String> addresses) {
+  void startIfDown(Map<String, String> addresses, Set<String> initialMembers) {
     if (startOrStop.isDone() && running == null) {
-      inBackground(() -> start(addresses));
+      Map<String, String> initial = new TreeMap<>(addresses);
+      initial.keySet().retainAll(initialMembers);
+      StartMode mode =
+          initial.containsKey(name) ? new StartMode.CreateTogether(initial) : new StartMode.Join();
+      inBackground(() -> start(addresses.getOrDefault(name, ""), mode));
     }
   }
 
-  private void start(Map<String, String> addresses) throws IOException {
-    String address = addresses.getOrDefault(name, "");
+  private void start(String address, StartMode mode) throws IOException {
     var network =
         new PeerNetwork(
             new NetworkOptions(
@@ -167,7 +188,7 @@ final class SimulatedNode {
             folder.resolve("raft"),
             MemberSnapshots.memberFile(folder),
             DataKeys.none(),
-            new StartMode.CreateTogether(addresses),
+            mode,
             HEARTBEAT_TIMEOUT,
             ELECTION_TIMEOUT,
             REQUEST_TIMEOUT,
@@ -184,7 +205,7 @@ final class SimulatedNode {
     var state = new StateMachine(WITH_BLOCKS, RequestLimits.STANDARD, values, ChangeListener.NONE);
     LogStart start = group.start(RecordingState.of(state, entry -> history.applied(name, entry)));
     if (start instanceof LogStart.Refused(String reason)) {
-      trace.fail(name + " refuses to start: " + reason);
+      noteTrouble("refuses to start: " + reason);
     }
     disk.noteMarkSynced(); // a start syncs a new mark
     trace.add(name + " has started");
@@ -223,6 +244,9 @@ final class SimulatedNode {
     stopped.group().close();
     logThread = null;
     disk.restorePower();
+    if (!disk.hasLog()) {
+      return;
+    }
     long marked = FlushMark.acknowledged(disk.log());
     if (new LogScan(disk.log()).run() instanceof LogScan.Result.Sound sound
         && marked > Math.max(sound.last(), snapshotIndex())) {

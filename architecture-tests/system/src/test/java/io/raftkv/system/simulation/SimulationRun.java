@@ -13,15 +13,21 @@ import io.raftkv.system.harness.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The run of one seed: a new cluster goes through rounds of faults, and must make progress after
@@ -41,17 +47,32 @@ final class SimulationRun implements AutoCloseable {
   /** The time for several attempts to hand over, each of which doubles the wait. */
   private static final Duration HANDOVER_DEADLINE = Duration.ofMinutes(3);
 
+  /** The changes of the members in a run, one in each round after the first. */
+  private static final List<List<Event>> PLANS =
+      List.of(
+          List.of(),
+          List.of(Event.LEARNER_ADDED, Event.LEARNER_PROMOTED, Event.LEADER_REMOVED),
+          List.of(Event.VOTER_ADDED, Event.MEMBER_REMOVED),
+          List.of(Event.LEARNER_ADDED, Event.MEMBER_REMOVED),
+          List.of(Event.VOTER_ADDED, Event.LEADER_REMOVED));
+
   private final Random random;
+  private final Queue<Event> plan;
   private final boolean needsSnapshots;
   private final boolean awaitsHandover;
   private final Trace trace;
   private final WriteHistory history;
-  private final List<SimulatedNode> nodes = new ArrayList<>();
+  private final List<SimulatedNode> nodes = new ArrayList<>(); // that take part now
+  private final SimulatedNode newcomer;
+  private final Set<String> initialMembers;
+  private final RaftRules rules;
   private final RatisHooks hooks;
   private final SimulatedNetwork network;
   private final Nemesis nemesis;
   private final Writers writers;
   private List<SimulatedNode> present = nodes; // all that do not stay down in this round
+  private Set<String> voters;
+  private @Nullable MemberChange change;
 
   SimulationRun(long seed, Path folder, Map<Event, Integer> events) throws IOException {
     random = new Random(seed);
@@ -66,11 +87,17 @@ final class SimulationRun implements AutoCloseable {
     nodes.forEach(
         node ->
             node.prefer(shared.nextBoolean() ? LeaderPreference.AVOID : LeaderPreference.NEUTRAL));
-    RaftRules rules = new RaftRules(nodes, trace);
-    network = new SimulatedNetwork(nodes, rules, trace, shared);
-    hooks = new RatisHooks(nodes, rules);
+    plan = new ArrayDeque<>(PLANS.get(Math.floorMod(seed, PLANS.size())));
+    newcomer = new SimulatedNode("n9", folder.resolve("n9"), trace, history, shared);
+    initialMembers = nodes.stream().map(SimulatedNode::name).collect(Collectors.toSet());
+    voters = initialMembers;
+    List<SimulatedNode> all = Stream.concat(nodes.stream(), Stream.of(newcomer)).toList();
+    rules = new RaftRules(all, trace);
+    rules.allowCommits(voters, Long.MAX_VALUE);
+    network = new SimulatedNetwork(all, rules, trace, shared);
+    hooks = new RatisHooks(all, rules);
     nemesis = new Nemesis(nodes, network, trace, random);
-    writers = new Writers(nodes, history, shared);
+    writers = new Writers(all, history, shared);
   }
 
   void run() throws IOException {
@@ -79,14 +106,21 @@ final class SimulationRun implements AutoCloseable {
       if (needsSnapshots && round % 2 == 1) {
         leaveMinorityBehind();
       }
+      Event planned = round == 0 ? null : plan.poll();
+      if (round == 1 && planned != null) {
+        nodes.add(newcomer);
+      }
       // Ratis counts no vote of a node with an empty log, so all take part in the first round.
-      keepDown(round > 0 && random.nextInt(3) == 0 ? nodes.size() / 2 : 0);
-      causeFaults();
+      keepDown(round > 0 && random.nextInt(3) == 0 ? initialMembers.size() / 2 : 0);
+      causeFaults(planned);
       writers.stop();
       nemesis.heal();
       // A further write would hide a leader that has stopped sending its last entries.
       await("all entries are committed and applied", this::isSettled);
       awaitWrite();
+      if (planned != null) {
+        endChange(planned);
+      }
       if (present.size() < nodes.size()) {
         trace.count(Event.PROGRESS_WITH_MINORITY_DOWN);
       }
@@ -115,7 +149,7 @@ final class SimulationRun implements AutoCloseable {
 
   /** Lets a follower prefer the leadership after further faults, while clients write. */
   private void awaitHandover() throws IOException {
-    causeFaults();
+    causeFaults(null);
     nemesis.heal();
     awaitWrite();
     SimulatedNode preferring =
@@ -149,7 +183,7 @@ final class SimulationRun implements AutoCloseable {
 
   /** Makes the majority purge entries that the other nodes lack. */
   private void leaveMinorityBehind() throws IOException {
-    keepDown(nodes.size() / 2);
+    keepDown(initialMembers.size() / 2);
     awaitWrite();
     nemesis.cause(Fault.CUT_POWER_OF_ALL); // a new term closes the open segment
     awaitWrite();
@@ -166,6 +200,7 @@ final class SimulationRun implements AutoCloseable {
   private void keepDown(int count) throws IOException {
     List<SimulatedNode> shuffled = new ArrayList<>(nodes);
     Collections.shuffle(shuffled, random);
+    shuffled.sort(Comparator.comparing(newcomer::equals)); // its join and promotion need it
     present = shuffled.subList(count, nodes.size());
     for (SimulatedNode node : shuffled.subList(0, count)) {
       trace.add(node + " stays down");
@@ -174,7 +209,7 @@ final class SimulationRun implements AutoCloseable {
   }
 
   /** Causes a few kinds of faults. Some rare events need a round without the other kinds. */
-  private void causeFaults() throws IOException {
+  private void causeFaults(@Nullable Event planned) throws IOException {
     List<Fault> kinds = new ArrayList<>(List.of(Fault.values()));
     Collections.shuffle(kinds, random);
     kinds = kinds.subList(0, random.nextInt(2, 7));
@@ -183,39 +218,91 @@ final class SimulationRun implements AutoCloseable {
     } else {
       writers.start(random.nextInt(1, 6), Duration.ofMillis(random.nextInt(5, 50)));
     }
+    int changeAt = random.nextInt(FAULTS_IN_ROUND / 2);
     for (int i = 0; i < FAULTS_IN_ROUND; i++) {
+      if (planned != null && i == changeAt) {
+        beginChange(planned);
+      }
       nemesis.cause(kinds.get(random.nextInt(kinds.size())));
       Await.pass(Duration.ofMillis(random.nextInt(PAUSE_MILLIS_MAX)));
       supervise();
     }
   }
 
-  /** Starts the nodes that are down, and ends the run if a rule was broken. */
+  private void beginChange(Event kind) {
+    SimulatedNode subject = newcomer;
+    if (kind == Event.LEADER_REMOVED) {
+      List<SimulatedNode> leaders = new ArrayList<>();
+      await(
+          "a node leads",
+          () -> leaders.addAll(present.stream().filter(SimulatedNode::leads).toList()));
+      subject = leaders.getFirst();
+    } else if (kind == Event.MEMBER_REMOVED && voters.contains(newcomer.name())) {
+      subject = nodes.get(random.nextInt(nodes.size()));
+    }
+    String address = Objects.requireNonNull(network.addresses().get(subject.name()));
+    change = new MemberChange(kind, subject, address, voters);
+    rules.allowCommits(change.voters(), Long.MAX_VALUE);
+    trace.add("the change " + change + " begins");
+    supervise();
+  }
+
+  /** Stops a removed node, which has run and restarted like the others until now. */
+  private void endChange(Event kind) throws IOException {
+    rules.allowCommits(voters, views().mapToLong(Leadership::lastLogIndex).max().orElseThrow());
+    voters = Objects.requireNonNull(change).voters();
+    rules.allowCommits(voters, Long.MAX_VALUE);
+    change = null;
+    trace.count(kind);
+    for (SimulatedNode node : nodes.stream().filter(SimulatedNode::isLeaving).toList()) {
+      node.awaitStartOrStop();
+      node.cutPower();
+      node.awaitStartOrStop();
+      nodes.remove(node);
+    }
+    present = staying();
+  }
+
+  /**
+   * Starts the nodes that are down, repeats the request for a change, and ends the run if a rule
+   * was broken.
+   */
   private void supervise() {
     for (SimulatedNode node : present) {
       SimulatedNode.Running running = node.running();
       String trouble = running == null ? null : running.group().participation().trouble();
       if (trouble != null) {
-        trace.fail(node + " has stopped serving: " + trouble);
+        node.noteTrouble("has stopped serving: " + trouble);
+      } else if (running != null && change != null && node.leads()) {
+        change.request(running.group().cluster());
       }
     }
     trace.assertNoFailure();
-    present.forEach(node -> node.startIfDown(network.addresses()));
+    present.forEach(node -> node.startIfDown(network.addresses(), initialMembers));
+  }
+
+  private List<SimulatedNode> staying() {
+    return present.stream().filter(node -> !node.isLeaving()).toList();
   }
 
   private List<SimulatedNode.Running> running() {
-    return present.stream().map(SimulatedNode::running).filter(Objects::nonNull).toList();
+    return staying().stream().map(SimulatedNode::running).filter(Objects::nonNull).toList();
   }
 
   private Stream<Leadership> views() {
     return running().stream().map(node -> node.group().cluster().leadership());
   }
 
-  /** Returns whether all nodes have applied the leader's whole log, with every committed write. */
+  /**
+   * Returns whether all nodes have applied the leader's whole log, with every committed write and
+   * the change of the members.
+   */
   private boolean isSettled() {
     List<SimulatedNode.Running> running = running();
     Leadership leader = views().filter(Leadership::isLeader).findFirst().orElse(null);
-    return running.size() == present.size()
+    return running.size() == staying().size()
+        && running.stream()
+            .allMatch(node -> change == null || change.isKnownTo(node.group().cluster()))
         && leader != null
         && views().allMatch(view -> view.appliedIndex() == leader.lastLogIndex())
         && running.stream()
@@ -232,7 +319,7 @@ final class SimulationRun implements AutoCloseable {
     for (supervise(); !condition.getAsBoolean(); supervise()) {
       if (System.nanoTime() - end > 0) {
         views().forEach(view -> trace.add(describe(view)));
-        if (running().size() < present.size()) { // a start or a stop hangs
+        if (running().size() < staying().size()) { // a start or a stop hangs
           Thread.getAllStackTraces()
               .forEach((thread, calls) -> trace.add(thread.getName() + " " + List.of(calls)));
         }
