@@ -134,7 +134,7 @@ final class SimulatedDisk {
   /** Notes that the flush mark is on disk as it is now. */
   synchronized void noteMarkSynced() throws IOException {
     // A mark is invalid while it is being created or written.
-    if (FlushMark.read(group()) instanceof Stored.Valid(FlushMark.Content now)) {
+    if (hasLog() && FlushMark.read(group()) instanceof Stored.Valid(FlushMark.Content now)) {
       mark = now;
     }
   }
@@ -189,6 +189,10 @@ final class SimulatedDisk {
 
   /** Replaces the real files by the synced ones. The node must be closed. */
   synchronized void restorePower() throws IOException {
+    off = false;
+    if (!hasLog()) {
+      return;
+    }
     try (Stream<Path> files = Files.list(log())) {
       for (Path file : files.toList()) {
         Files.delete(file);
@@ -200,15 +204,21 @@ final class SimulatedDisk {
       inodes.put(keyOf(file.getKey()), file.getValue());
       parse(file.getKey(), file.getValue());
     }
-    FlushMark.Content synced = Objects.requireNonNull(mark, "the node has no flush mark");
-    FlushMark.create(group(), synced.flushed(), synced.required()).close();
-    off = false;
+    if (mark != null) { // else the node has just been admitted
+      FlushMark.create(group(), mark.flushed(), mark.required()).close();
+    }
   }
 
-  /** Returns the last entry that the synced flush mark shows as acknowledged. */
-  synchronized long markedIndex() {
-    FlushMark.Content synced = Objects.requireNonNull(mark, "the node has no flush mark");
-    return Math.max(synced.flushed().index(), synced.required().index());
+  /** Returns false while the node waits to be admitted. */
+  synchronized boolean hasLog() {
+    return log != null;
+  }
+
+  /** Returns the last entry that the flush mark shows as acknowledged. */
+  synchronized long markedIndex() throws IOException {
+    return FlushMark.read(group()) instanceof Stored.Valid(FlushMark.Content now)
+        ? Math.max(now.flushed().index(), now.required().index())
+        : -1;
   }
 
   /** Returns the folder of the log. */
