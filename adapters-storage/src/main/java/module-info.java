@@ -12,6 +12,7 @@ module io.raftkv.adapters.storage {
   exports io.raftkv.adapters.storage.cache;
   exports io.raftkv.adapters.storage.cipher;
   exports io.raftkv.adapters.storage.codec;
+  exports io.raftkv.adapters.storage.directory;
   exports io.raftkv.adapters.storage.disk;
   exports io.raftkv.adapters.storage.keyring;
   exports io.raftkv.adapters.storage.member;

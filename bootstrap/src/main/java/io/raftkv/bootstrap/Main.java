@@ -105,7 +105,7 @@ public final class Main {
         }
         given.warnings().forEach(warning -> LogManager.getLogger(Main.class).warn("{}", warning));
         try {
-          run(given.discovery().complete(configuration), given.data(), program.equals(ETCD));
+          run(EtcdStart.discovered(given, configuration), given.data(), program.equals(ETCD));
         } catch (ConfigException error) {
           refuse(program, error.line());
         }
@@ -151,11 +151,9 @@ public final class Main {
       // Registered before the start, because the start may read a log for minutes.
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node, ending), "raftkv-stop"));
       node.guardHeap(exceptionPolicy);
-      String reason = node.start();
+      String reason = node.start(advice);
       if (reason != null && ending.compareAndSet(false, true)) {
-        exceptionPolicy.cannotStart(
-            advice != null && reason.contains("other_cluster") ? reason + "; " + advice : reason,
-            CANNOT_RUN);
+        exceptionPolicy.cannotStart(reason, CANNOT_RUN);
       }
       ServiceStatus service = new ServiceStatus(node::status, node::hasPeers);
       if ((asEtcd || advice != null) && service.awaitReady(advice)) {

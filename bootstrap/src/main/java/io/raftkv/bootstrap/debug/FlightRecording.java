@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.debug;
 
+import io.raftkv.adapters.storage.offline.restore.WorkFolder;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -36,7 +37,7 @@ final class FlightRecording {
           "jdk.VirtualThreadPinned");
 
   /** The size above which a recording takes too much memory to filter. */
-  private static final long BYTES_MAX = ScratchFolder.BYTES / 8;
+  private static final long BYTES_MAX = NodeReport.SCRATCH_BYTES / 8;
 
   private FlightRecording() {}
 
@@ -44,10 +45,10 @@ final class FlightRecording {
   static void write(Duration length, Path temporary, OutputStream out)
       throws IOException, InterruptedException {
     // The recorder ends the JVM if it cannot write its files.
-    if (!ScratchFolder.fitsIn(temporary)) {
+    if (!NodeReport.hasRoom(temporary)) {
       throw new FileJob.LeftOutException(
           "the temporary folder is read-only, or has less than "
-              + (ScratchFolder.BYTES >> 20)
+              + (NodeReport.SCRATCH_BYTES >> 20)
               + " MiB free");
     }
     try (Recording recording = new Recording()) {
@@ -58,7 +59,7 @@ final class FlightRecording {
       if (recording.getSize() > BYTES_MAX) {
         throw new FileJob.LeftOutException("it is too large; record for fewer seconds");
       }
-      try (ScratchFolder folder = ScratchFolder.in(temporary)) {
+      try (WorkFolder folder = NodeReport.scratchIn(temporary)) {
         Path all = folder.path().resolve("all.jfr");
         Path allowed = folder.path().resolve("allowed.jfr");
         recording.dump(all);

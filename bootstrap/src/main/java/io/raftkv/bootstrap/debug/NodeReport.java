@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.raftkv.adapters.raft.options.DebugFile;
+import io.raftkv.adapters.storage.offline.restore.WorkFolder;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
 import java.io.IOException;
@@ -19,6 +20,9 @@ import java.util.concurrent.CompletableFuture;
 
 /** The files that this node contributes to a bug report. Thread-safe. */
 public final class NodeReport {
+  /** The free space that the files of the JVM need at most. */
+  static final long SCRATCH_BYTES = 32L << 20;
+
   /** The time that the files may take, besides the length of the recording. */
   static final Duration TIMEOUT = Duration.ofSeconds(15);
 
@@ -62,12 +66,20 @@ public final class NodeReport {
 
   /** Writes the stacks of all threads. Only a dump to a file includes the virtual ones. */
   static void writeThreads(Path temporary, Path data, OutputStream out) throws IOException {
-    try (ScratchFolder folder =
-        ScratchFolder.in(ScratchFolder.fitsIn(temporary) ? temporary : data)) {
+    try (WorkFolder folder = scratchIn(hasRoom(temporary) ? temporary : data)) {
       Path file = folder.path().resolve("threads.txt");
       ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
           .dumpThreads(file.toString(), HotSpotDiagnosticMXBean.ThreadDumpFormat.TEXT_PLAIN);
       Files.copy(file, out);
     }
+  }
+
+  static boolean hasRoom(Path parent) {
+    return Files.isWritable(parent) && parent.toFile().getUsableSpace() >= SCRATCH_BYTES;
+  }
+
+  /** Returns a private folder for the files that the JVM can write only to a disk. */
+  static WorkFolder scratchIn(Path parent) throws IOException {
+    return new WorkFolder(Files.createTempDirectory(parent.toAbsolutePath(), "raftkv-debug-"));
   }
 }

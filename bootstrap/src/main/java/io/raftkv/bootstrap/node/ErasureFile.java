@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.node;
 
+import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.application.node.ErasureState;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,18 +10,17 @@ import org.jspecify.annotations.Nullable;
 
 /** The file in a data folder that has the {@link ErasureState}. */
 record ErasureFile(Path dataFolder) implements ErasureState.Storage {
-  static final String NAME = "last-erasure";
 
   @Override
   public @Nullable String read() throws IOException {
-    Path file = dataFolder.resolve(NAME);
-    return Files.exists(file) ? Files.readString(file) : null;
+    Path file = dataFolder.resolve(DataDirectory.ERASURE);
+    return Files.notExists(file) ? null : Files.readString(file);
   }
 
   @Override
   public void write(String text) throws IOException {
     Files.writeString(
-        dataFolder.resolve(NAME),
+        dataFolder.resolve(DataDirectory.ERASURE),
         text,
         StandardOpenOption.CREATE,
         StandardOpenOption.TRUNCATE_EXISTING,

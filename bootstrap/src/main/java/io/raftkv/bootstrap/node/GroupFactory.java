@@ -16,9 +16,11 @@ import io.raftkv.adapters.raft.options.StartMode;
 import io.raftkv.adapters.storage.cache.NoPointReadCache;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.codec.StorageBatchCodec;
-import io.raftkv.adapters.storage.member.InitialMembersFile;
+import io.raftkv.adapters.storage.directory.ConversionMark;
+import io.raftkv.adapters.storage.directory.DataDirectory;
+import io.raftkv.adapters.storage.directory.Plan;
+import io.raftkv.adapters.storage.directory.Purpose;
 import io.raftkv.adapters.storage.member.MemberSnapshots;
-import io.raftkv.adapters.storage.offline.inspect.IncompleteFolder;
 import io.raftkv.adapters.storage.value.GroupValues;
 import io.raftkv.adapters.storage.wal.WalOptions;
 import io.raftkv.adapters.storage.wal.WriteAheadLog;
@@ -69,7 +71,6 @@ import io.raftkv.bootstrap.metrics.ValueMeters;
 import io.raftkv.bootstrap.metrics.WalMeters;
 import io.raftkv.bootstrap.metrics.WatchMeters;
 import io.raftkv.bootstrap.startup.HeapGuard;
-import io.raftkv.bootstrap.startup.StartupErrors;
 import io.raftkv.bootstrap.tls.CallerAddresses;
 import io.raftkv.bootstrap.tls.NodeCertificates;
 import io.raftkv.bootstrap.tls.NodeTls;
@@ -78,7 +79,6 @@ import io.raftkv.domain.mvcc.Retention;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -116,6 +116,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
   private static final int SLOW_THREADS = 4;
 
   private final Configuration configuration;
+  private final DataDirectory directory;
   private final boolean inCluster;
   private final DataKeys keys;
   private final HeapBudget heap;
@@ -146,6 +147,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
   @Inject
   GroupFactory(
       Configuration configuration,
+      DataDirectory directory,
       DataKeys keys,
       HeapBudget heap,
       MeterRegistry registry,
@@ -162,6 +164,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
       NodeValues nodeValues,
       Adapters adapters) {
     this.configuration = configuration;
+    this.directory = directory;
     this.inCluster = configuration.value(Settings.RAFT_ENABLED);
     this.keys = keys;
     this.heap = heap;
@@ -189,16 +192,25 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
     this.adapters = adapters;
   }
 
-  /**
-   * Returns why the data folder does not fit the settings; null if it does. A server without peers
-   * must not use the data of a cluster's node, since the other nodes rely on them.
-   */
+  /** Returns why the data folder does not fit the settings; null if it does. */
   @Nullable String rejectionReason() {
-    Path data = configuration.value(Settings.DATA_DIR);
-    return !inCluster && Files.exists(MemberSnapshots.memberFile(data))
-        ? StartupErrors.ofMember(data)
-        : IncompleteFolder.rejectionReason(
-            data, !inCluster && Files.exists(data.resolve(ErasureFile.NAME)));
+    return rejectionReason(configuration, directory);
+  }
+
+  static @Nullable String rejectionReason(Configuration configuration, DataDirectory directory) {
+    boolean inCluster = configuration.value(Settings.RAFT_ENABLED);
+    Purpose purpose = inCluster ? Purpose.SERVE_IN_CLUSTER : Purpose.SERVE_ALONE;
+    return switch (Plan.of(directory, purpose)) {
+      case Plan.Refused no -> no.reason();
+      case Plan.Proceed(Map<String, String> members) -> {
+        String name = configuration.value(Settings.NODE_ID);
+        String address = configuration.value(Settings.RAFT_ADDR).toString();
+        yield members.isEmpty() || address.equals(members.get(name))
+            ? null
+            : "%s was converted for the members %s, but this node is %s=%s; correct its name or address, or run raftkv convert again with --initial-cluster"
+                .formatted(directory.path(), members, name, address);
+      }
+    };
   }
 
   /** Creates the group that holds all keys, and the users. */
@@ -317,7 +329,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
         configuration.value(Settings.RAFT_ADDR).toString().equals(own)
             ? new StartMode.CreateTogether(initialMembers)
             : new StartMode.Join();
-    Map<String, String> restored = InitialMembersFile.of(data);
+    Map<String, String> restored = folders().initialMembers(shard);
     if (!restored.isEmpty()) {
       startMode = new StartMode.CreateTogether(restored); // they all have the same snapshot
     }
@@ -453,7 +465,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
                 "",
                 configuration.raftFolder(),
                 data,
-                ConvertedStart.mode(data, startMode(configuration)),
+                startMode(configuration, directory.seedMark()),
                 ENTRY_BYTES_MAX),
             network(),
             snapshots(data, values),
@@ -543,8 +555,15 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
    * Returns how the node gets its data at its first start. With both the initial members and a
    * member to join in the settings, a node joins if it is not an initial member, or has lost its
    * data. The same settings therefore suit all nodes, and never need a change.
+   *
+   * <p>The members of a conversion replace those in the settings, which etcd ignores after its
+   * first start, so that they are often outdated. For the same reason, etcd's data stand for its
+   * token.
    */
-  private static StartMode startMode(Configuration configuration) {
+  static StartMode startMode(Configuration configuration, ConversionMark converted) {
+    if (!converted.members().isEmpty()) {
+      return new StartMode.CreateTogether(converted.members(), false, converted.origin());
+    }
     Map<String, String> members = configuration.value(Settings.INITIAL_CLUSTER);
     boolean joins = !configuration.value(Settings.JOIN_ADDR).isEmpty();
     if (configuration.value(MemberSettings.AWAIT_ADMISSION)
@@ -553,7 +572,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
     }
     if (!members.isEmpty()) {
       return new StartMode.CreateTogether(
-          members, joins, configuration.value(MemberSettings.CLUSTER_NAME));
+          members, joins, configuration.value(MemberSettings.CLUSTER_NAME) + converted.origin());
     }
     return configuration.value(Settings.BOOTSTRAP)
         ? new StartMode.CreateAlone()

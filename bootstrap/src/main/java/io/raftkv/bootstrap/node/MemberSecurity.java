@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.node;
 
+import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.application.admission.SecurityGate;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster;
@@ -35,7 +36,7 @@ public final class MemberSecurity implements SecurityGate {
   private static final Logger LOG = LogManager.getLogger(MemberSecurity.class);
 
   /** The line of a folder that has not had the reports of a majority. */
-  static final String PENDING = "members-pending";
+  static final String PENDING = DataDirectory.MEMBERS_PENDING;
 
   private static final String AWAITED = "awaited-member ";
   private static final String EXPECTED = "expected-setting ";

@@ -107,10 +107,15 @@ public final class Node implements LocalServer {
    */
   @Override
   public @Nullable String start() {
+    return start(null);
+  }
+
+  /** Works as {@link #start()}, and adds the advice if the log or its cluster refuses the node. */
+  public @Nullable String start(@Nullable String advice) {
     long began = System.nanoTime();
-    String unconverted = ConvertedStart.rejectionReason(configuration);
-    if (unconverted != null) {
-      return unconverted;
+    String unfit = groups.rejectionReason();
+    if (unfit != null) {
+      return unfit;
     }
     String unprotected = security.rejectionReason();
     if (unprotected != null) {
@@ -125,10 +130,6 @@ public final class Node implements LocalServer {
     if (failure != null) {
       return failure;
     }
-    String rejectionReason = groups.rejectionReason();
-    if (rejectionReason != null) {
-      return rejectionReason;
-    }
     try {
       StaleSocket.removeOfPeers(configuration);
       String unreadable = encryption.prepare(ownsJvm);
@@ -140,7 +141,7 @@ public final class Node implements LocalServer {
       return switch (group.start()) {
         case LogStart.Refused(String reason) -> {
           security.refused();
-          yield reason;
+          yield advice == null ? reason : reason + "; " + advice;
         }
         case LogStart.Ready ready -> {
           encryption.started(!configuration.value(Settings.RAFT_ENABLED));

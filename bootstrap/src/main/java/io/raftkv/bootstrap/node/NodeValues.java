@@ -1,5 +1,7 @@
 package io.raftkv.bootstrap.node;
 
+import io.raftkv.adapters.storage.directory.DataDirectory;
+import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.offline.inspect.FolderUsage;
 import io.raftkv.adapters.storage.value.GroupValues;
 import io.raftkv.adapters.storage.value.ReadAhead;
@@ -41,10 +43,10 @@ public final class NodeValues implements StoredValues {
   private final ErasureState erasures;
 
   @Inject
-  NodeValues(Configuration configuration, HeapBudget heap) {
+  NodeValues(Configuration configuration, DataDirectory directory, HeapBudget heap) {
     dataFolder = configuration.value(Settings.DATA_DIR);
     erasures = new ErasureState(new ErasureFile(dataFolder), new Log4jServerLog());
-    FolderUsage usage = FolderUsage.of(dataFolder, configuration.raftFolder());
+    FolderUsage usage = FolderUsage.of(directory, configuration.raftFolder());
     isFolderNew = usage.isNew();
     budget =
         StoreBudget.of(
@@ -78,14 +80,14 @@ public final class NodeValues implements StoredValues {
    */
   void prepare() throws IOException {
     if (hasFiles() && isFolderNew) {
-      FolderUsage.markValuesOnDisk(dataFolder);
+      NioFolder.mark(dataFolder.resolve(DataDirectory.VALUES_ON_DISK));
     }
   }
 
   /** Marks a used folder only once its log is open, since a refused start must not change it. */
   void started() throws IOException {
     if (hasFiles() && !isFolderNew) {
-      FolderUsage.markValuesOnDisk(dataFolder);
+      NioFolder.mark(dataFolder.resolve(DataDirectory.VALUES_ON_DISK));
     }
   }
 

@@ -1,13 +1,12 @@
 package io.raftkv.bootstrap.node;
 
-import io.raftkv.adapters.storage.offline.SecurityFile;
-import io.raftkv.adapters.storage.offline.inspect.FolderUsage;
+import io.raftkv.adapters.storage.directory.DataDirectory;
+import io.raftkv.adapters.storage.directory.MarkerFile;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.HostPort;
 import io.raftkv.bootstrap.config.SecuritySettings;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.problem.IoReason;
-import io.raftkv.bootstrap.startup.StartupErrors;
 import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.standby.StandbyState;
@@ -44,9 +43,9 @@ public final class SecurityGuard {
   private final StateMachine state;
   private final MemberSecurity members;
   private final Path folder;
-  private volatile List<String> stored = List.of();
+  private volatile List<String> stored;
   private volatile List<String> storedOfMembers = List.of();
-  private volatile boolean isNew;
+  private final boolean isNew;
   private volatile boolean isMarked; // by this start
 
   private volatile boolean isUndecided;
@@ -54,21 +53,21 @@ public final class SecurityGuard {
   private volatile boolean isLocalOnly;
 
   @Inject
-  SecurityGuard(Configuration configuration, StateMachine state, MemberSecurity members) {
+  SecurityGuard(
+      Configuration configuration,
+      DataDirectory found,
+      StateMachine state,
+      MemberSecurity members) {
     this.members = members;
     this.configuration = configuration;
     this.state = state;
-    this.folder = configuration.value(Settings.DATA_DIR);
+    this.folder = found.path();
+    this.stored = found.securityLines();
+    this.isNew = found.isNew();
   }
 
   /** Returns why the node must not start, or null. Call this method first. It changes no file. */
   @Nullable String rejectionReason() {
-    try {
-      stored = SecurityFile.read(folder);
-    } catch (IOException e) {
-      return StartupErrors.storing(e, folder, configuration.logFolder());
-    }
-    isNew = FolderUsage.of(folder, configuration.raftFolder()).isNew();
     isUndecided =
         !configuration.isSet(Settings.AUTH_ENABLED) && (stored.contains(UNDECIDED) || isNew);
     boolean isMember = configuration.value(Settings.RAFT_ENABLED);
@@ -154,16 +153,15 @@ public final class SecurityGuard {
    */
   void prepare() throws IOException {
     if (isNew && stored.isEmpty()) {
-      SecurityFile.write(folder, NEW_FOLDER);
-      stored = NEW_FOLDER;
+      write(NEW_FOLDER);
       isMarked = true;
     }
   }
 
   /** Undoes {@link #prepare} after a refused start, if the folder is still new. */
   void refused() throws IOException {
-    if (isMarked && FolderUsage.of(folder, configuration.raftFolder()).isNew()) {
-      Files.delete(folder.resolve(SecurityFile.NAME));
+    if (isMarked && DataDirectory.read(folder).isNew()) {
+      Files.delete(folder.resolve(DataDirectory.SECURITY));
     }
   }
 
@@ -183,10 +181,14 @@ public final class SecurityGuard {
       return;
     }
     try {
-      SecurityFile.write(folder, lines);
-      stored = lines;
+      write(lines);
     } catch (IOException e) { // a node with a full disk must still start
       LOG.warn("the next start cannot notice missing security settings: {}", IoReason.of(e));
     }
+  }
+
+  private void write(List<String> lines) throws IOException {
+    MarkerFile.write(folder, DataDirectory.SECURITY, "", String.join("\n", lines));
+    stored = lines;
   }
 }

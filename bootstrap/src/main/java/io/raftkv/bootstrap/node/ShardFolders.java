@@ -3,30 +3,44 @@ package io.raftkv.bootstrap.node;
 import io.raftkv.adapters.raft.OfflineRaftMember;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.codec.StorageBatchCodec;
+import io.raftkv.adapters.storage.directory.DataDirectory;
+import io.raftkv.adapters.storage.disk.NioFolder;
+import io.raftkv.adapters.storage.member.InitialMembersFile;
 import io.raftkv.adapters.storage.member.MemberSnapshots;
 import io.raftkv.adapters.storage.offline.restore.WorkFolder;
 import io.raftkv.application.shard.host.ReplicaFiles;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 
 /** The files of this node's shards. Each shard has a folder for snapshots and one for its log. */
 record ShardFolders(Path dataFolder, Path raftFolder) implements ReplicaFiles {
-  private static final String SHARDS = "shards";
 
   /** The suffix of a folder whose deletion has begun. */
   private static final String REMOVED = ".removed";
 
   Path data(long shard) {
-    return dataFolder.resolve(SHARDS).resolve(Long.toString(shard));
+    return DataDirectory.shard(dataFolder, shard);
   }
 
   Path log(long shard) {
-    return raftFolder.resolve(SHARDS).resolve(Long.toString(shard));
+    return DataDirectory.shard(raftFolder, shard);
+  }
+
+  /** Returns the initial members of a restored shard. A member does without a damaged list. */
+  Map<String, String> initialMembers(long shard) {
+    try {
+      return InitialMembersFile.of(data(shard));
+    } catch (UncheckedIOException e) {
+      if (hasMember(shard)) {
+        return Map.of();
+      }
+      throw e;
+    }
   }
 
   @Override
@@ -47,31 +61,20 @@ record ShardFolders(Path dataFolder, Path raftFolder) implements ReplicaFiles {
 
   @Override
   public Set<Long> recover() throws IOException {
-    for (long shard : ids(dataFolder, REMOVED)) {
+    for (long shard : DataDirectory.shardsIn(dataFolder, REMOVED)) {
       delete(shard);
     }
-    Set<Long> ids = ids(dataFolder, "");
-    ids.addAll(ids(raftFolder, ""));
-    return ids;
-  }
-
-  private static Set<Long> ids(Path parent, String suffix) {
-    Set<Long> ids = new TreeSet<>();
-    String[] names = parent.resolve(SHARDS).toFile().list();
-    for (String name : names == null ? new String[0] : names) {
-      if (name.matches("[1-9][0-9]{0,17}" + Pattern.quote(suffix))) {
-        ids.add(Long.valueOf(name.replace(REMOVED, "")));
-      }
-    }
+    Set<Long> ids = new TreeSet<>(DataDirectory.shardsIn(dataFolder, ""));
+    ids.addAll(DataDirectory.shardsIn(raftFolder, ""));
     return ids;
   }
 
   @Override
   public void delete(long shard) throws IOException {
     Path removed = data(shard).resolveSibling(shard + REMOVED);
-    if (Files.exists(data(shard))) {
+    if (!Files.notExists(data(shard))) {
       WorkFolder.remove(removed);
-      Files.move(data(shard), removed, StandardCopyOption.ATOMIC_MOVE);
+      NioFolder.move(data(shard), removed);
     }
     WorkFolder.remove(log(shard));
     WorkFolder.remove(removed);

@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.node;
 
+import io.raftkv.adapters.storage.offline.IoErrors;
 import io.raftkv.application.api.auth.AccessControl;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.port.log.LogStart;
@@ -14,7 +15,6 @@ import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.StoreBudget;
 import io.raftkv.bootstrap.config.TlsSettings;
 import io.raftkv.bootstrap.config.TransitionSettings;
-import io.raftkv.bootstrap.startup.StartupErrors;
 import io.raftkv.domain.hash.AppliedState;
 import jakarta.inject.Inject;
 import java.util.ArrayList;
@@ -61,7 +61,7 @@ final class StartupLog {
         millis,
         mode(),
         endpoints.addresses(),
-        StartupErrors.absolute(configuration.value(Settings.DATA_DIR)),
+        IoErrors.absolute(configuration.value(Settings.DATA_DIR)),
         view.keys(),
         view.revision(),
         ready.snapshotIndex(),

@@ -1,5 +1,9 @@
 package io.raftkv.bootstrap.startup;
 
+import static io.raftkv.adapters.storage.directory.DataDirectory.LOG;
+import static io.raftkv.adapters.storage.directory.DataDirectory.SHARDS;
+import static io.raftkv.adapters.storage.directory.DataDirectory.SNAPSHOTS;
+
 import java.io.File;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -28,8 +32,8 @@ final class HeapEstimate {
    */
   static long bytes(Path dataFolder, Path logFolder, long keys, long keyBytes, long heapBytes) {
     long stored = storedBytes(dataFolder.toFile(), logFolder.toFile());
-    for (File shard : files(dataFolder.resolve("shards").toFile()).toList()) {
-      stored += storedBytes(shard, logFolder.resolve("shards").resolve(shard.getName()).toFile());
+    for (File shard : files(dataFolder.resolve(SHARDS).toFile()).toList()) {
+      stored += storedBytes(shard, logFolder.resolve(SHARDS).resolve(shard.getName()).toFile());
     }
     double growth = (keyBytes + IN_MEMORY * keys + 1.0) / (keyBytes + IN_SNAPSHOT * keys + 1.0);
     long needed = 2 * Math.max(heapBytes, (long) (stored * growth)) + NODE_BYTES;
@@ -39,17 +43,17 @@ final class HeapEstimate {
   /** Returns the bytes of a group's newest snapshot, and of the segments written after it. */
   private static long storedBytes(File data, File log) {
     File snapshot =
-        files(new File(data, "snapshots"))
+        files(new File(data, SNAPSHOTS))
             .filter(file -> file.getName().endsWith(".rkv"))
             .max(Comparator.comparing(File::getName))
             .orElse(null);
-    if (files(new File(data, "snapshots")).anyMatch(file -> file.getName().endsWith(".val"))) {
+    if (files(new File(data, SNAPSHOTS)).anyMatch(file -> file.getName().endsWith(".val"))) {
       return snapshot == null ? 0 : snapshot.length(); // the log's values may need no heap
     }
     long since = snapshot == null ? 0 : snapshot.lastModified();
     Stream<File> ofRaft = files(log).flatMap(cluster -> files(new File(cluster, "current")));
     return (snapshot == null ? 0 : snapshot.length())
-        + Stream.concat(files(new File(data, "wal")), ofRaft)
+        + Stream.concat(files(new File(data, LOG)), ofRaft)
             .filter(file -> file.getName().startsWith("log_") || file.getName().endsWith(".log"))
             .filter(file -> file.lastModified() > since)
             .mapToLong(File::length)

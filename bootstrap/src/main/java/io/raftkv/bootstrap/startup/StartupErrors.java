@@ -1,19 +1,22 @@
 package io.raftkv.bootstrap.startup;
 
+import static io.raftkv.adapters.storage.offline.IoErrors.absolute;
+
+import io.raftkv.adapters.storage.directory.DataDirectory;
+import io.raftkv.adapters.storage.offline.inspect.FolderUsage;
 import io.raftkv.bootstrap.audit.AuditTrail;
 import io.raftkv.bootstrap.config.HeapBudget;
 import io.raftkv.bootstrap.problem.IoReason;
 import io.raftkv.trust.TlsException;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
@@ -82,17 +85,6 @@ public final class StartupErrors {
             error, "choose another --observability.audit-file, in a folder that exists");
   }
 
-  /**
-   * Returns the message for a server without peers that finds the data of a cluster's node. It must
-   * not use them, since the other nodes rely on them.
-   */
-  public static String ofMember(Path dataFolder) {
-    return "the data folder "
-        + absolute(dataFolder)
-        + " belongs to a node of a cluster: start it with raft.enabled=true, or turn it into a new"
-        + " cluster by raftkv recover --force-new-cluster";
-  }
-
   /** Returns the message for an exception or Error at the start. */
   public static String of(Throwable error, Path dataFolder) {
     return switch (error) {
@@ -123,7 +115,8 @@ public final class StartupErrors {
       return "the system allows no more threads; raise the limit (ulimit -u, or the container's)";
     }
     long heap = HeapBudget.processBytes();
-    long needed = HeapEstimate.bytes(dataFolder, dataFolder.resolve("raft"), 0, 0, heap);
+    long needed =
+        HeapEstimate.bytes(dataFolder, dataFolder.resolve(DataDirectory.RAFT), 0, 0, heap);
     return heapTooSmall(kind, dataFolder, needed);
   }
 
@@ -136,22 +129,11 @@ public final class StartupErrors {
         + " MiB, and the log and snapshots in "
         + absolute(dataFolder)
         + " take "
-        + size(dataFolder)
-        + " on disk; set a larger heap by -Xmx, of about %1$d MiB: KVSTORE_OPTS=-Xmx%1$dm, or java -Xmx%1$dm -jar raftkv.jar"
+        + FolderUsage.filesBelow(dataFolder.toFile(), FolderUsage.DEPTH + 1)
+                .mapToLong(File::length)
+                .sum()
+            / MIB
+        + " MiB on disk; set a larger heap by -Xmx, of about %1$d MiB: KVSTORE_OPTS=-Xmx%1$dm, or java -Xmx%1$dm -jar raftkv.jar"
             .formatted(neededBytes / MIB);
-  }
-
-  private static String size(Path folder) {
-    try (Stream<Path> files = Files.walk(folder)) {
-      return files.mapToLong(file -> file.toFile().length()).sum() / MIB + " MiB";
-    } catch (IOException | UncheckedIOException e) {
-      return "some space"; // the advice is useful without the size
-    }
-  }
-
-  /** Returns the absolute path for messages. Links may change where .. leads, so it stays. */
-  public static Path absolute(Path path) {
-    Path absolute = path.toAbsolutePath();
-    return absolute.toString().contains("..") ? absolute : absolute.normalize();
   }
 }

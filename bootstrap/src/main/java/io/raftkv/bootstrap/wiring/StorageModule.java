@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.adapters.storage.cache.CaffeinePointReadCache;
 import io.raftkv.adapters.storage.cache.NoPointReadCache;
 import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.application.load.LoadAccount;
 import io.raftkv.application.port.PointReadCache;
 import io.raftkv.bootstrap.config.Configuration;
@@ -15,12 +16,25 @@ import io.raftkv.bootstrap.health.DiskMonitor;
 import io.raftkv.bootstrap.metrics.EtcdMeters;
 import io.raftkv.bootstrap.metrics.WalMeters;
 import io.raftkv.bootstrap.node.NodeEncryption;
+import io.raftkv.bootstrap.startup.StartupErrors;
 import jakarta.inject.Singleton;
+import java.nio.file.Path;
 
 /** The wiring of storage: its keys, the disk monitor, and the cache in memory. */
 @Module
 final class StorageModule {
   private StorageModule() {}
+
+  /** Provides the data folder as it was before this start. */
+  @Provides
+  @Singleton
+  static DataDirectory directory(Configuration configuration) {
+    Path data = configuration.value(Settings.DATA_DIR);
+    return DataDirectory.read(
+        data,
+        configuration.raftFolder(),
+        error -> StartupErrors.storing(error, data, configuration.logFolder()));
+  }
 
   @Provides
   static DataKeys keys(NodeEncryption encryption) {

@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.raft.options.StartMode;
+import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.adapters.storage.offline.restore.Conversion;
 import io.raftkv.bootstrap.config.ConfigOutcome;
 import io.raftkv.bootstrap.config.ConfigSource;
 import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.wiring.NodeComponent;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -65,7 +67,7 @@ final class ConvertedStartTest {
         "#Written by raftkv convert\nfingerprint=\nindex=7\nmember.a=127.0.0.1\\:23201\n" + line);
     assertEquals(
         new StartMode.CreateTogether(Map.of("a", "127.0.0.1:23201"), false, origin),
-        ConvertedStart.mode(data, new StartMode.CreateAlone()));
+        mode(node("a")));
   }
 
   @Test
@@ -75,18 +77,23 @@ final class ConvertedStartTest {
     Map<String, String> members = Map.of("a", "127.0.0.1:23201", "b", "127.0.0.1:23202");
     new Conversion(data).complete("", members, "1f,2e");
     StartMode configured = new StartMode.CreateAlone();
+    assertEquals(new StartMode.CreateTogether(members, false, "1f,2e"), mode(node("a")));
     assertEquals(
-        new StartMode.CreateTogether(members, false, "1f,2e"),
-        ConvertedStart.mode(data, configured));
-    assertEquals(
-        ConvertedStart.mode(data, configured),
-        ConvertedStart.mode(data, new StartMode.CreateTogether(members, true)),
+        mode(node("a")),
+        mode(
+            node("a")
+                .with(Settings.INITIAL_CLUSTER, "a=127.0.0.1:23201")
+                .with(Settings.JOIN_ADDR, "http://127.0.0.1:1")),
         "a node that rejoins would wait, and advise flags that do nothing here");
-    assertNull(ConvertedStart.rejectionReason(node("a")));
+    assertNull(GroupFactory.rejectionReason(node("a"), DataDirectory.read(data)));
     assertTrue(
-        String.valueOf(ConvertedStart.rejectionReason(node("b")))
+        String.valueOf(GroupFactory.rejectionReason(node("b"), DataDirectory.read(data)))
             .contains("was converted for the members"));
     Files.createFile(snapshots.resolve("snapshot-00000000000000000009.rkv"));
-    assertEquals(configured, ConvertedStart.mode(data, configured));
+    assertEquals(configured, mode(node("a")));
+  }
+
+  private StartMode mode(Configuration node) {
+    return GroupFactory.startMode(node, DataDirectory.read(data).seedMark());
   }
 }

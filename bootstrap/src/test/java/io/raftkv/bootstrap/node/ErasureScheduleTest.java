@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.application.node.ErasureSchedule;
 import io.raftkv.application.node.ErasureState;
 import io.raftkv.application.port.ServerLog;
@@ -108,8 +109,8 @@ final class ErasureScheduleTest {
 
   @Test
   void aRequestThatCannotBeSavedFailsButIsServed() throws IOException {
-    Files.delete(folder.resolve(ErasureFile.NAME));
-    Files.createDirectory(folder.resolve(ErasureFile.NAME));
+    Files.delete(folder.resolve(DataDirectory.ERASURE));
+    Files.createDirectory(folder.resolve(DataDirectory.ERASURE));
     List<CompletableFuture<Boolean>> both = List.of(file.request(), file.request());
     file.saveRequest();
     assertTrue(both.stream().allMatch(CompletableFuture::isCompletedExceptionally));

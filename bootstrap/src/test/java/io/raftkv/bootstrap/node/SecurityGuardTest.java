@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.log.ReadGate;
 import io.raftkv.application.problem.Problem;
@@ -73,7 +74,8 @@ final class SecurityGuardTest {
     Configuration configuration =
         assertInstanceOf(ConfigOutcome.Run.class, outcome).configuration();
     members = new MemberSecurity(configuration, cluster(), readGate);
-    return new SecurityGuard(configuration, live.group.stateMachine(), members);
+    return new SecurityGuard(
+        configuration, DataDirectory.read(data), live.group.stateMachine(), members);
   }
 
   private SecurityGuard start(String flags) throws IOException {

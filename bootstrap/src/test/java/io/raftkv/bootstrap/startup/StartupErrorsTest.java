@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.startup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.adapters.storage.offline.IoErrors;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -78,8 +79,8 @@ final class StartupErrorsTest {
 
   @Test
   void pathsBecomeAbsoluteAndKeepTheirLinks() {
-    assertEquals(Path.of("/a/b"), StartupErrors.absolute(Path.of("/a/./b")));
-    assertEquals(Path.of("/a/../b"), StartupErrors.absolute(Path.of("/a/../b")));
-    assertTrue(StartupErrors.absolute(Path.of("./data")).isAbsolute());
+    assertEquals(Path.of("/a/b"), IoErrors.absolute(Path.of("/a/./b")));
+    assertEquals(Path.of("/a/../b"), IoErrors.absolute(Path.of("/a/../b")));
+    assertTrue(IoErrors.absolute(Path.of("./data")).isAbsolute());
   }
 }

@@ -82,6 +82,25 @@ public final class NioFolder implements Folder {
     return new NioFolder(path, keys);
   }
 
+  /** Creates an empty file and its folder, durably, unless the file exists. */
+  public static void mark(Path file) throws IOException {
+    NioFolder folder = at(file.resolveSibling(""));
+    if (!Files.exists(file)) {
+      try (DiskFile mark = folder.create(String.valueOf(file.getFileName()))) {
+        mark.sync();
+      }
+    }
+    folder.sync();
+  }
+
+  /** Moves a file or folder within its file system, atomically and durably. */
+  public static void move(Path from, Path to) throws IOException {
+    NioFolder target = at(to.resolveSibling(""));
+    Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+    target.sync();
+    sync(from.toAbsolutePath().getParent());
+  }
+
   @Override
   public DataKeys keys() {
     return keys;

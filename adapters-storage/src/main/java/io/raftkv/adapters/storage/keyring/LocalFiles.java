@@ -1,19 +1,18 @@
 package io.raftkv.adapters.storage.keyring;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.directory.DataDirectory;
+import io.raftkv.adapters.storage.directory.Plan;
+import io.raftkv.adapters.storage.directory.Purpose;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.NioFolder;
-import io.raftkv.adapters.storage.member.MemberSnapshots;
 import io.raftkv.adapters.storage.member.TemporarySnapshots;
-import io.raftkv.adapters.storage.offline.inspect.IncompleteFolder;
-import io.raftkv.adapters.storage.recovery.DataFolderNames;
 import io.raftkv.adapters.storage.recovery.StartPreview;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.log.OfflineMember;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,17 +34,17 @@ record LocalFiles(Path dataFolder, @Nullable String nodeId, FolderEncryption.Raf
 
   @Override
   public boolean hasKeyring() {
-    return Files.isDirectory(dataFolder.resolve(DataFolderNames.KEYRING));
+    return Files.isDirectory(dataFolder.resolve(DataDirectory.KEYRING));
   }
 
   @Override
   public Folder keyring() throws IOException {
-    return NioFolder.at(dataFolder.resolve(DataFolderNames.KEYRING));
+    return NioFolder.at(dataFolder.resolve(DataDirectory.KEYRING));
   }
 
   @Override
   public @Nullable Closeable lock() throws IOException {
-    return NioFolder.at(dataFolder.resolve(DataFolderNames.LOG)).tryLock(DataFolderNames.LOCK);
+    return NioFolder.at(dataFolder.resolve(DataDirectory.LOG)).tryLock(DataDirectory.LOCK);
   }
 
   @Override
@@ -58,7 +57,8 @@ record LocalFiles(Path dataFolder, @Nullable String nodeId, FolderEncryption.Raf
           + identity.nodeId()
           + "; start it with that raft.node_id, or with another storage.data_dir";
     }
-    String reason = nodeId == null ? null : MemberSnapshots.standaloneLogReason(dataFolder);
+    DataDirectory found = DataDirectory.read(dataFolder);
+    String reason = nodeId == null ? null : Plan.of(found, Purpose.OPEN_REPLICA).rejectionReason();
     for (Path group : groups()) {
       String ofGroup = rejectionReason(group, keys);
       if (reason == null && group.equals(dataFolder)) { // the node starts without a damaged shard
@@ -72,7 +72,7 @@ record LocalFiles(Path dataFolder, @Nullable String nodeId, FolderEncryption.Raf
       throws IOException, UnreadableBytesException {
     OfflineMember member = raftLogs.of(dataFolder.relativize(group), keys);
     SnapshotFolder snapshots =
-        new SnapshotFolder(NioFolder.at(group.resolve(DataFolderNames.SNAPSHOTS), keys));
+        new SnapshotFolder(NioFolder.at(group.resolve(DataDirectory.SNAPSHOTS), keys));
     try {
       if (member.identity() != null) {
         String reason = StartPreview.ofMember(member, snapshots);
@@ -85,11 +85,10 @@ record LocalFiles(Path dataFolder, @Nullable String nodeId, FolderEncryption.Raf
                     : "")
                 + "replace this node, or restore a backup";
       }
-      String incomplete = IncompleteFolder.rejectionReason(group, false);
-      return incomplete != null
-          ? incomplete
+      return Plan.of(DataDirectory.read(group), Purpose.VERIFY_ALONE) instanceof Plan.Refused no
+          ? no.reason()
           : StartPreview.ofStandalone(
-              NioFolder.at(group.resolve(DataFolderNames.LOG), keys), snapshots);
+              NioFolder.at(group.resolve(DataDirectory.LOG), keys), snapshots);
     } catch (IOException e) {
       if (group.equals(dataFolder)) {
         throw e;
@@ -110,8 +109,8 @@ record LocalFiles(Path dataFolder, @Nullable String nodeId, FolderEncryption.Raf
       }
       left.addAll(
           GroupRewrite.run(
-              NioFolder.at(group.resolve(DataFolderNames.LOG), keys),
-              NioFolder.at(group.resolve(DataFolderNames.SNAPSHOTS), keys)));
+              NioFolder.at(group.resolve(DataDirectory.LOG), keys),
+              NioFolder.at(group.resolve(DataDirectory.SNAPSHOTS), keys)));
       left.addAll(raftLogs.of(dataFolder.relativize(group), keys).rewriteLog());
     }
     return left;
@@ -120,15 +119,8 @@ record LocalFiles(Path dataFolder, @Nullable String nodeId, FolderEncryption.Raf
   /** Returns the folder of the first group, and those of the shards. */
   private List<Path> groups() throws IOException {
     List<Path> groups = new ArrayList<>(List.of(dataFolder));
-    Path shards = dataFolder.resolve(DataFolderNames.SHARDS);
-    if (Files.isDirectory(shards)) {
-      try (DirectoryStream<Path> folders = Files.newDirectoryStream(shards, "[1-9]*")) {
-        for (Path folder : folders) {
-          if (String.valueOf(folder.getFileName()).matches("[0-9]+")) {
-            groups.add(folder);
-          }
-        }
-      }
+    for (long id : DataDirectory.shardsIn(dataFolder, "")) {
+      groups.add(DataDirectory.shard(dataFolder, id));
     }
     return groups;
   }

@@ -2,8 +2,8 @@ package io.raftkv.adapters.storage.keyring;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.cipher.FileHeader;
+import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.adapters.storage.disk.NioFolder;
-import io.raftkv.adapters.storage.recovery.DataFolderNames;
 import io.raftkv.adapters.storage.segment.SegmentFile;
 import io.raftkv.application.port.MasterKeys;
 import io.raftkv.application.port.UnreadableBytesException;
@@ -90,7 +90,7 @@ public record StoredKeys(
       return keys;
     }
     try (Closeable lock =
-        NioFolder.at(dataFolder.resolve(DataFolderNames.LOG)).tryLock(DataFolderNames.LOCK)) {
+        NioFolder.at(dataFolder.resolve(DataDirectory.LOG)).tryLock(DataDirectory.LOCK)) {
       if (lock == null) {
         throw new IOException("it is in use by a server or another restore");
       }
@@ -115,6 +115,6 @@ public record StoredKeys(
   }
 
   private static Path keyring(Path dataFolder) {
-    return dataFolder.resolve(DataFolderNames.KEYRING);
+    return dataFolder.resolve(DataDirectory.KEYRING);
   }
 }

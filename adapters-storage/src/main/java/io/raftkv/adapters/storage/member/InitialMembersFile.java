@@ -1,10 +1,10 @@
 package io.raftkv.adapters.storage.member;
 
+import io.raftkv.adapters.storage.directory.MarkerFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -14,35 +14,33 @@ import java.util.TreeMap;
  */
 public final class InitialMembersFile {
   private static final String NAME = "first-members";
+  private static final String ADVICE = "; restore this node again, into a new folder";
 
   private InitialMembersFile() {}
 
   /** Writes the addresses of the nodes, by name, into the folder of a shard. */
   public static void write(Path shardFolder, Map<String, String> members) throws IOException {
-    Files.write(
-        shardFolder.resolve(NAME),
-        members.entrySet().stream().map(one -> one.getKey() + "=" + one.getValue()).toList(),
-        StandardOpenOption.CREATE_NEW,
-        StandardOpenOption.SYNC);
+    StringBuilder text = new StringBuilder();
+    members.forEach((name, address) -> text.append(name + "=" + address + "\n"));
+    // Earlier releases take the checksum for an address, which the next line replaces.
+    MarkerFile.write(shardFolder, NAME, text.substring(0, text.indexOf("=") + 1), text.toString());
   }
 
   /** Returns the addresses of the nodes, by name; empty if the shard was not restored here. */
   public static Map<String, String> of(Path shardFolder) {
     Path file = shardFolder.resolve(NAME);
     Map<String, String> members = new TreeMap<>();
-    if (Files.exists(file)) {
-      try {
-        for (String line : Files.readAllLines(file)) {
-          String[] parts = line.split("=", 2);
-          if (parts.length != 2) {
-            throw new IOException(file + " is damaged; restore this node again, into a new folder");
-          }
-          members.put(parts[0], parts[1]);
+    try {
+      if (!Files.notExists(file)) {
+        String text = MarkerFile.read(file, ADVICE);
+        if (!text.matches("(.+=.+\\R)+")) {
+          throw new IOException(file + " is damaged" + ADVICE);
         }
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
+        text.lines().map(line -> line.split("=", 2)).forEach(one -> members.put(one[0], one[1]));
       }
+      return members;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
-    return members;
   }
 }

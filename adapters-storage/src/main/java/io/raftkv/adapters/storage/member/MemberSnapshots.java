@@ -1,9 +1,11 @@
 package io.raftkv.adapters.storage.member;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.directory.DataDirectory;
+import io.raftkv.adapters.storage.directory.Plan;
+import io.raftkv.adapters.storage.directory.Purpose;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.NioFolder;
-import io.raftkv.adapters.storage.recovery.DataFolderNames;
 import io.raftkv.adapters.storage.recovery.HistoryReplay;
 import io.raftkv.adapters.storage.snapshot.MalformedSnapshotException;
 import io.raftkv.adapters.storage.snapshot.SnapshotAdoption;
@@ -29,7 +31,6 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -111,44 +112,32 @@ public final class MemberSnapshots implements SnapshotStore {
 
   /** Returns the path of the file that names the cluster and the node of the data folder. */
   public static Path memberFile(Path dataFolder) {
-    return dataFolder.resolve(DataFolderNames.MEMBER);
-  }
-
-  /**
-   * Returns why a member cannot use the locked folder of a standalone server; null for any other
-   * folder.
-   */
-  public static @Nullable String standaloneLogReason(Path dataFolder) throws IOException {
-    return NioFolder.existing(dataFolder.resolve(DataFolderNames.LOG)).list().stream()
-            .allMatch(DataFolderNames.LOCK::equals)
-        ? null
-        : dataFolder
-            + " holds the log of a standalone server; make it ready for a cluster with: raftkv migrate "
-            + dataFolder;
+    return dataFolder.resolve(DataDirectory.MEMBER);
   }
 
   @Override
   public Opened open(ReplicatedState state, LogPrefix entries, Listener listener)
       throws IOException {
-    Folder log = NioFolder.at(dataFolder.resolve(DataFolderNames.LOG));
-    Closeable lock = log.tryLock(DataFolderNames.LOCK);
+    Folder log = NioFolder.at(dataFolder.resolve(DataDirectory.LOG));
+    Closeable lock = log.tryLock(DataDirectory.LOCK);
     if (lock == null) {
       return new Opened.Refused(dataFolder + " is in use by another process; stop that one first");
     }
     boolean opened = false;
     try {
-      String standalone = standaloneLogReason(dataFolder);
-      if (standalone != null) {
-        return new Opened.Refused(standalone);
+      DataDirectory found = DataDirectory.read(dataFolder);
+      if (Plan.of(found, Purpose.OPEN_REPLICA) instanceof Plan.Refused no) {
+        return new Opened.Refused(no.reason());
       }
+      boolean isMember = found.has(DataDirectory.MEMBER);
       SnapshotFolder folder =
           new SnapshotFolder(
-              NioFolder.at(dataFolder.resolve(DataFolderNames.SNAPSHOTS), keys), values);
-      String damage = damageBeforeTheFirstStart(folder);
+              NioFolder.at(dataFolder.resolve(DataDirectory.SNAPSHOTS), keys), values);
+      String damage = isMember ? null : damageBeforeTheFirstStart(folder);
       if (damage != null) {
         return new Opened.Refused(damage);
       }
-      openValues(folder, entries);
+      openValues(folder, entries, isMember);
       AppliedState loaded = loadNewest(folder, state, entries);
       newest = loaded;
       Snapshotter snapshotter =
@@ -188,10 +177,7 @@ public final class MemberSnapshots implements SnapshotStore {
   private @Nullable String damageBeforeTheFirstStart(SnapshotFolder folder)
       throws IOException, UnreadableBytesException {
     List<SnapshotFolder.Stored> stored = folder.newestFirst();
-    if (stored.isEmpty() && Files.exists(dataFolder.resolve(DataFolderNames.RESTORING))) {
-      return "the restore of " + dataFolder + " was interrupted; run raftkv restore again";
-    }
-    if (stored.isEmpty() || Files.exists(memberFile(dataFolder))) {
+    if (stored.isEmpty()) {
       return null;
     }
     try {
@@ -205,7 +191,8 @@ public final class MemberSnapshots implements SnapshotStore {
     }
   }
 
-  private void openValues(SnapshotFolder folder, LogPrefix entries) throws IOException {
+  private void openValues(SnapshotFolder folder, LogPrefix entries, boolean isMember)
+      throws IOException {
     SnapshotValues files = new SnapshotValues(folder);
     files.open();
     List<SnapshotFolder.Stored> stored = folder.newestFirst();
@@ -223,8 +210,7 @@ public final class MemberSnapshots implements SnapshotStore {
     // Only a snapshot that holds its values needs room for them before the start is confirmed.
     if (files.lacksRoom()
         && !values.hasFullFiles()
-        && (!Files.exists(memberFile(dataFolder))
-            || entries.reachBackTo(last + 1, last + 1, Long.MAX_VALUE))) {
+        && (!isMember || entries.reachBackTo(last + 1, last + 1, Long.MAX_VALUE))) {
       files.removeUnlisted();
     }
   }

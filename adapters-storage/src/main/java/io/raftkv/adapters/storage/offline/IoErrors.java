@@ -5,6 +5,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
 
 /**
  * Describes failures of the file system to people. Some exceptions of the JDK contain only a path.
@@ -27,5 +28,11 @@ public final class IoErrors {
       case NotDirectoryException _ -> message + ": not a folder";
       default -> message;
     };
+  }
+
+  /** Returns the absolute path for messages. Links may change where .. leads, so it stays. */
+  public static Path absolute(Path path) {
+    Path absolute = path.toAbsolutePath();
+    return absolute.toString().contains("..") ? absolute : absolute.normalize();
   }
 }

@@ -115,7 +115,15 @@ public final class Recovery {
     if (first < 0) {
       return refused(missing(base + 1, segments.getFirst().firstIndex() - 1));
     }
-    return replay(segments.subList(first, segments.size()), base, marked);
+    Result result = replay(segments.subList(first, segments.size()), base, marked);
+    if (result instanceof Result.Recovered found
+        && (found.end() == null || found.end().dirtyBytes() > 0)
+        && DurableMark.firstBadSlot(log) >= 0) {
+      return refused(
+          "%s is damaged, and the log may have lost acknowledged entries after entry %d (removing that file gives them up)"
+              .formatted(log.describe(DurableMark.NAME), found.lastIndex()));
+    }
+    return result;
   }
 
   /**

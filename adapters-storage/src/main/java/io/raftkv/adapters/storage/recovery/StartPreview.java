@@ -59,4 +59,9 @@ public final class StartPreview {
       case OfflineMember.Log.Missing _ -> member.rejectionReason();
     };
   }
+
+  /** Returns the message that a member lacks these entries. */
+  public static String gap(long from, long to, String logFolder) {
+    return "entries " + from + " to " + to + " are neither in a sound snapshot nor in " + logFolder;
+  }
 }

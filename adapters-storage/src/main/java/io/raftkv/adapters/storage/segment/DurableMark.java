@@ -1,5 +1,6 @@
 package io.raftkv.adapters.storage.segment;
 
+import io.raftkv.adapters.storage.disk.AtomicReplace;
 import io.raftkv.adapters.storage.disk.DiskFile;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.application.port.NewerFormatException;
@@ -57,8 +58,8 @@ public final class DurableMark implements AutoCloseable {
   }
 
   /**
-   * Finds damage in the folder's mark. A start uses the other slot, or no mark at all, and might
-   * then not notice that the end of the log is lost.
+   * Finds damage in the folder's mark. The damaged slot may have proved entries durable that the
+   * log has lost.
    *
    * @return the offset of the first slot that is neither valid nor unused; -1 if there is no such
    *     slot
@@ -71,7 +72,8 @@ public final class DurableMark implements AutoCloseable {
       for (int slot = 0; slot < SLOTS; slot++) {
         ByteBuffer bytes = readSlot(file, slot);
         int used = bytes.position();
-        if (!isValid(bytes) && !RecordFormat.isZero(bytes.clear(), 0, used)) {
+        if (used < SLOT_BYTES
+            || (!isValid(bytes) && !RecordFormat.isZero(bytes.clear(), 0, used))) {
           return (long) slot * SLOT_BYTES;
         }
       }
@@ -104,11 +106,8 @@ public final class DurableMark implements AutoCloseable {
   /** Opens the folder's mark, and creates the mark if it is missing. */
   public static DurableMark open(Folder folder) throws IOException {
     if (!folder.list().contains(NAME)) {
-      try (DiskFile file = folder.create(NAME)) {
-        file.write(ByteBuffer.allocate(SLOTS * SLOT_BYTES), 0);
-        file.sync();
-      }
-      folder.sync();
+      ByteBuffer unused = ByteBuffer.allocate(SLOTS * SLOT_BYTES);
+      AtomicReplace.write(folder, NAME, NAME + ".tmp", file -> file.write(unused, 0));
     }
     DiskFile file = folder.open(NAME);
     long first = markedIndex(file, 0);

@@ -48,7 +48,7 @@ public final class SnapshotAdoption {
     Adopted adopted =
         snapshots.values().keepsHistory()
             ? storeWithValueFiles(reader)
-            : store(reader, reader.beginning());
+            : store(reader, reader.beginning(), false);
     folder.sync();
     return adopted;
   }
@@ -63,7 +63,8 @@ public final class SnapshotAdoption {
   public Adopted ofSeed(InputStream from, boolean restored)
       throws IOException, MalformedSnapshotException, UnreadableBytesException {
     SnapshotReader reader = new SnapshotReader(from).open(SnapshotReader.OF_BACKUP);
-    Adopted adopted = store(reader, reader.contents().beginning(reader.header().asSeed(restored)));
+    Adopted adopted =
+        store(reader, reader.contents().beginning(reader.header().asSeed(restored)), true);
     folder.sync();
     return adopted;
   }
@@ -90,7 +91,7 @@ public final class SnapshotAdoption {
                 whole.wholeVersion(), whole.historyFloor(), whole.hasBlocks(), files.sync());
         SnapshotReader reader =
             new SnapshotReader(blocks).with(snapshots.valuesIn(contents.files()));
-        Adopted adopted = store(reader, contents.beginning(reader.header()));
+        Adopted adopted = store(reader, contents.beginning(reader.header()), false);
         files.keep(adopted.stored().index()); // at once, since the snapshot has its name now
         return adopted;
       }
@@ -98,7 +99,7 @@ public final class SnapshotAdoption {
   }
 
   /** Checks the blocks while it writes them, and names the file. The name is not durable yet. */
-  private Adopted store(SnapshotReader reader, ByteBuffer beginning)
+  private Adopted store(SnapshotReader reader, ByteBuffer beginning, boolean readsBack)
       throws IOException, MalformedSnapshotException {
     folder.delete(ADOPTED);
     StateCheck state = new StateCheck();
@@ -114,12 +115,14 @@ public final class SnapshotAdoption {
       }
       bytes = file.size();
       file.sync();
+      if (readsBack) {
+        snapshots.readBack(ADOPTED, reader.header());
+      }
     } catch (IOException | MalformedSnapshotException e) {
       folder.discard(ADOPTED, e);
       throw e;
     }
-    long index = reader.header().view().appliedIndex();
-    var stored = new SnapshotFolder.Stored(SnapshotFolder.name(index), index);
+    SnapshotFolder.Stored stored = SnapshotFolder.storedAs(reader.header());
     folder.rename(ADOPTED, stored.name());
     return new Adopted(stored, reader.header(), bytes, state.authState());
   }

@@ -1,5 +1,6 @@
 package io.raftkv.adapters.storage.snapshot;
 
+import io.raftkv.adapters.storage.disk.AtomicReplace;
 import io.raftkv.adapters.storage.disk.DiskFile;
 import io.raftkv.adapters.storage.disk.DiskOutputStream;
 import io.raftkv.adapters.storage.disk.Folder;
@@ -12,6 +13,7 @@ import io.raftkv.application.port.MissingKeyException;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.domain.mvcc.Changes;
+import io.raftkv.domain.snapshot.StateCheck;
 import io.raftkv.domain.snapshot.StateImage;
 import io.raftkv.domain.snapshot.StateLoader;
 import io.raftkv.domain.snapshot.StateSink;
@@ -74,7 +76,7 @@ public final class SnapshotFolder {
     List<Stored> stored = new ArrayList<>();
     for (String name : folder.list()) {
       if (isSnapshot(name)) {
-        stored.add(new Stored(name, Long.parseLong(digits(name))));
+        stored.add(new Stored(name, indexOf(name)));
       }
     }
     return stored.reversed();
@@ -86,6 +88,11 @@ public final class SnapshotFolder {
         && name.endsWith(SUFFIX)
         && digits(name).matches("[0-9]{20}")
         && digits(name).compareTo(INDEX_MAX) <= 0;
+  }
+
+  /** Returns the index in the name of a finished snapshot. */
+  public static long indexOf(String name) {
+    return Long.parseLong(digits(name));
   }
 
   private static String digits(String name) {
@@ -275,7 +282,7 @@ public final class SnapshotFolder {
     try {
       SnapshotHeader header = new SnapshotHeader(image.view(), nowMillis);
       List<FileExtent> files = values.sync();
-      return write(header, out -> SnapshotWriter.write(image, header, files, out), () -> {});
+      return write(header, out -> SnapshotWriter.write(image, header, files, out));
     } finally {
       listing.unlock();
     }
@@ -288,15 +295,8 @@ public final class SnapshotFolder {
    * @throws IOException if the disk fails or is full; the unfinished file is removed
    */
   public Written write(StateSource image, long nowMillis) throws IOException {
-    return write(image, List.of(), nowMillis);
-  }
-
-  /** Works as {@link #write(StateSource, long)}, and adds a history, the newest revision first. */
-  public Written write(StateSource image, List<Changes> history, long nowMillis)
-      throws IOException {
     SnapshotHeader header = new SnapshotHeader(image.view(), nowMillis);
-    return write(
-        header, out -> SnapshotWriter.write(image, header, List.of(), history, out), () -> {});
+    return write(header, out -> SnapshotWriter.write(image, header, List.of(), List.of(), out));
   }
 
   /** A step that runs between two others. */
@@ -307,39 +307,50 @@ public final class SnapshotFolder {
   }
 
   /**
-   * Writes the image as a seed, the snapshot that a new log starts from. Works as {@link
-   * #write(StateSource, long)}.
+   * Writes a seed, the snapshot that a new log starts from. It is read back before it gets its
+   * name, since it may replace the only snapshot of the same entry. The name is durable on return.
    *
-   * @param beforeNamed runs when the snapshot is on disk but has no final name yet; if it fails,
-   *     the snapshot is removed
+   * @param history the changes that have led to the state, the newest first
+   * @param beforeNamed runs once the seed is verified; if it fails, the seed is removed
    */
-  public Written writeSeed(StateImage image, long nowMillis, Step beforeNamed) throws IOException {
-    SnapshotHeader header = new SnapshotHeader(image.view(), nowMillis).asSeed(true);
-    return write(
-        header,
-        out -> SnapshotWriter.write(image, header, List.of(), List.of(), out),
-        () -> {
-          // The seed may replace the only snapshot of the same entry.
-          long index = image.view().appliedIndex();
-          Stored unnamed = new Stored(name(index) + TEMPORARY, index);
-          try {
-            var _ = verify(unnamed);
-          } catch (MalformedBytesException e) {
-            throw notReadBack(unnamed.name(), e);
+  public Stored writeSeed(
+      StateSource state, SnapshotHeader header, List<Changes> history, Step beforeNamed)
+      throws IOException {
+    removeUnfinished();
+    Stored stored = storedAs(header);
+    String temporary = stored.name() + TEMPORARY;
+    AtomicReplace.Content verified =
+        file -> {
+          try (OutputStream out = writing(file)) {
+            var _ = SnapshotWriter.write(state, header, List.of(), history, out);
           }
+          file.sync();
+          readBack(temporary, header);
           beforeNamed.run();
-        });
+        };
+    AtomicReplace.write(folder, stored.name(), temporary, verified);
+    return stored;
+  }
+
+  /** Fails unless the file holds the state that the header describes. */
+  void readBack(String name, SnapshotHeader header) throws IOException {
+    try {
+      SnapshotHeader read = load(new Stored(name, header.view().appliedIndex()), new StateCheck());
+      if (!read.view().hash().equals(header.view().hash())) {
+        throw new IOException(folder.describe(name) + " holds another state than was written");
+      }
+    } catch (MalformedBytesException e) {
+      throw notReadBack(name, e);
+    }
   }
 
   private interface Content {
     SnapshotWriter.Size writeTo(OutputStream out) throws IOException;
   }
 
-  private Written write(SnapshotHeader header, Content content, Step beforeNamed)
-      throws IOException {
-    long index = header.view().appliedIndex();
-    String name = name(index);
-    String temporary = name + TEMPORARY;
+  private Written write(SnapshotHeader header, Content content) throws IOException {
+    Stored stored = storedAs(header);
+    String temporary = stored.name() + TEMPORARY;
     SnapshotWriter.Size size;
     folder.delete(temporary);
     try (DiskFile file = folder.create(temporary)) {
@@ -347,20 +358,22 @@ public final class SnapshotFolder {
         size = content.writeTo(out);
       }
       file.sync();
-      beforeNamed.run();
     } catch (IOException e) {
       folder.discard(temporary, e);
       throw e;
     }
-    folder.rename(temporary, name);
+    folder.rename(temporary, stored.name());
     try {
       folder.sync();
     } catch (IOException e) {
-      folder.discard(name, e); // a name that may be lost is no reason to remove older data
+      folder.discard(stored.name(), e); // a name that may be lost is no reason to remove older data
       throw e;
     }
-    return new Written(
-        new Stored(name, index), size.bytes(), size.wholeBytes(), size.historyBytes());
+    return new Written(stored, size.bytes(), size.wholeBytes(), size.historyBytes());
+  }
+
+  static Stored storedAs(SnapshotHeader header) {
+    return new Stored(name(header.view().appliedIndex()), header.view().appliedIndex());
   }
 
   static String name(long index) {

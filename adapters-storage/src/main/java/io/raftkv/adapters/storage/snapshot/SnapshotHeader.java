@@ -15,7 +15,7 @@ public record SnapshotHeader(AppliedState view, long createdAtMillis) {
    * Returns the header of a seed with the same state. A new log starts from a seed and counts its
    * terms from the beginning. The state also belongs to a new store.
    */
-  SnapshotHeader asSeed(boolean restored) {
+  public SnapshotHeader asSeed(boolean restored) {
     return new SnapshotHeader(
         new AppliedState(
             0,

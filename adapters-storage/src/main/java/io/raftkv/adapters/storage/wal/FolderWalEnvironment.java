@@ -1,9 +1,9 @@
 package io.raftkv.adapters.storage.wal;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.NioFolder;
-import io.raftkv.adapters.storage.recovery.DataFolderNames;
 import io.raftkv.adapters.storage.value.GroupValues;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,12 +15,12 @@ record FolderWalEnvironment(Path path, DataKeys keys, GroupValues values)
     implements WalEnvironment {
   @Override
   public Folder log() throws IOException {
-    return NioFolder.at(path.resolve(DataFolderNames.LOG), keys);
+    return NioFolder.at(path.resolve(DataDirectory.LOG), keys);
   }
 
   @Override
   public Folder snapshots() throws IOException {
-    return NioFolder.at(path.resolve(DataFolderNames.SNAPSHOTS), keys);
+    return NioFolder.at(path.resolve(DataDirectory.SNAPSHOTS), keys);
   }
 
   @Override

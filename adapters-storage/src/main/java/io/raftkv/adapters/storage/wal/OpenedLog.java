@@ -1,7 +1,7 @@
 package io.raftkv.adapters.storage.wal;
 
+import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.adapters.storage.disk.Folder;
-import io.raftkv.adapters.storage.recovery.DataFolderNames;
 import io.raftkv.adapters.storage.recovery.HistoryReplay;
 import io.raftkv.adapters.storage.recovery.Recovery;
 import io.raftkv.adapters.storage.recovery.RecoveryTarget;
@@ -81,7 +81,7 @@ final class OpenedLog {
       Runnable snapshotEnded)
       throws IOException {
     Folder folder = environment.log();
-    Closeable lock = folder.tryLock(DataFolderNames.LOCK);
+    Closeable lock = folder.tryLock(DataDirectory.LOCK);
     if (lock == null) {
       return new Result.Refused(
           folder.describe("") + " is in use by another process; stop that one first");
@@ -163,6 +163,11 @@ final class OpenedLog {
 
   /** A snapshot that was copied by hand serves as a backup, so this is no reason to refuse. */
   private static void warnOfMissingLog(Folder log, AppliedState loaded) throws IOException {
+    if (DurableMark.firstBadSlot(log) >= 0) {
+      LOG.warn(
+          "{} is damaged, so nothing proves that the log is complete",
+          log.describe(DurableMark.NAME));
+    }
     if (loaded.appliedIndex() > 0 && !loaded.restored() && SegmentFile.list(log).isEmpty()) {
       LOG.warn(
           "{} has no log, so the store goes on from a snapshot of revision {}, without any later"

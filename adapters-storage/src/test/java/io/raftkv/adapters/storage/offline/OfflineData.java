@@ -3,11 +3,16 @@ package io.raftkv.adapters.storage.offline;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.directory.DataDirectory;
+import io.raftkv.adapters.storage.directory.Purpose;
+import io.raftkv.adapters.storage.disk.Folder;
+import io.raftkv.adapters.storage.offline.folder.OfflineFolder;
 import io.raftkv.adapters.storage.value.GroupValues;
 import io.raftkv.adapters.storage.wal.WalObserver;
 import io.raftkv.adapters.storage.wal.WalOptions;
 import io.raftkv.adapters.storage.wal.WriteAheadLog;
 import io.raftkv.application.api.admin.SnapshotReply;
+import io.raftkv.application.port.Stored;
 import io.raftkv.application.port.log.AppendReply;
 import io.raftkv.application.port.log.LogStart;
 import io.raftkv.application.port.log.ReplicatedState;
@@ -24,6 +29,7 @@ import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Function;
 
 /** Creates data folders on a real disk, with the log of a standalone server. */
 public final class OfflineData {
@@ -79,5 +85,27 @@ public final class OfflineData {
   /** Starts the log and returns the recovered state. */
   public static AppliedState start(Path data) throws IOException {
     return fill(data, 0, 0);
+  }
+
+  /** Runs the work of a tool on folders of a simulated disk. */
+  public static <R> R locked(
+      Folder log,
+      Folder snapshots,
+      Purpose purpose,
+      Function<String, R> refused,
+      OfflineFolder.Work<R> work)
+      throws IOException {
+    DataDirectory found =
+        new DataDirectory(
+            Path.of("data"),
+            new Stored.Valid<>(List.of("snapshots/", "wal/")),
+            new Stored.Valid<>(log.list()),
+            new Stored.Valid<>(snapshots.list()),
+            new Stored.Absent<>(),
+            new Stored.Absent<>(),
+            new Stored.Absent<>(),
+            new Stored.Absent<>(),
+            null);
+    return new OfflineFolder(found, log, snapshots).locked(purpose, _ -> found, refused, work);
   }
 }

@@ -312,6 +312,23 @@ final class RecoveryRowsTest {
     assertEquals(7, DurableMark.read(folder.disk.folder("wal")));
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 512, 1_024})
+  void row30RefusesADamagedMarkWithATornOrMissingEnd(int length) throws IOException {
+    marked(6, 7);
+    flipMark(512 + 9);
+    folder.file(
+        "wal", DurableMark.NAME, Arrays.copyOf(folder.bytes("wal", DurableMark.NAME), length));
+    String what =
+        "wal/durable.mark is damaged, and the log may have lost acknowledged entries after entry 6 (removing that file gives them up)";
+    folder.segment(1, CraftedFolder.entries(1, 6).footer(7).bytes()).assertRefused(what);
+    byte[] torn = CraftedFolder.entries(1, 6).bytes();
+    torn[end() + 600] = 1;
+    folder.segment(1, torn).assertRefused(what);
+    folder.disk.folder("wal").delete(DurableMark.NAME);
+    folder.assertStartsAndWrites(new LogStart.Ready(6, 0, 6, 601));
+  }
+
   @Test
   void row5SkipsAnUnreadableSnapshot() throws IOException {
     folder.segment(1, CraftedFolder.entries(1, 4).bytes()).snapshot(1).snapshot(2).mark(4);

@@ -1,12 +1,12 @@
 package io.raftkv.simulation.cluster;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.adapters.storage.member.InitialMembersFile;
 import io.raftkv.adapters.storage.offline.Progress;
 import io.raftkv.adapters.storage.offline.restore.NewCluster;
 import io.raftkv.adapters.storage.offline.restore.Restorer;
 import io.raftkv.adapters.storage.offline.restore.ShardRestorer;
-import io.raftkv.adapters.storage.recovery.DataFolderNames;
 import io.raftkv.domain.key.Value;
 import io.raftkv.simulation.engine.RareEvent;
 import io.raftkv.simulation.log.StoredSnapshot;
@@ -46,7 +46,7 @@ final class BackupRestore {
             .count(hasShards ? RareEvent.RESTORE_WITH_SHARDS : RareEvent.RESTORE_WITHOUT_SHARDS);
         for (long id :
             result instanceof Restorer.Result.FromShards shards ? shards.own() : List.<Long>of()) {
-          Path shard = folder.resolve(DataFolderNames.SHARDS).resolve(Long.toString(id));
+          Path shard = folder.resolve(DataDirectory.SHARDS).resolve(Long.toString(id));
           cluster
               .group(id)
               .bootstrap(
@@ -77,7 +77,7 @@ final class BackupRestore {
   }
 
   private static StoredSnapshot snapshotIn(Path dataFolder) throws IOException {
-    try (Stream<Path> files = Files.list(dataFolder.resolve(DataFolderNames.SNAPSHOTS))) {
+    try (Stream<Path> files = Files.list(dataFolder.resolve(DataDirectory.SNAPSHOTS))) {
       return StoredSnapshot.of(Files.readAllBytes(files.findFirst().orElseThrow()));
     }
   }

@@ -54,16 +54,11 @@ final class Discovery {
   }
 
   /** Returns the configuration with the discovered members, if the node needs them. Blocks. */
-  Configuration complete(Configuration configuration) throws ConfigException {
-    Path root = configuration.value(Settings.DATA_DIR);
-    Path snap = root.resolve("member/snap");
-    Path data = Files.isDirectory(snap.resolve("raftkv")) ? snap.resolve("raftkv") : root;
-    Properties member = storedMember(data);
+  Configuration complete(Configuration configuration, Path memberFile, boolean isFromEtcd)
+      throws ConfigException {
+    Properties member = storedMember(memberFile);
     // A node keeps the list only once its cluster has had a leader.
-    boolean knowsMembers =
-        Boolean.parseBoolean(member.getProperty("joined"))
-            || Files.exists(snap.resolve("db"))
-            || Files.exists(data.resolve("etcd-conversion.properties"));
+    boolean knowsMembers = Boolean.parseBoolean(member.getProperty("joined")) || isFromEtcd;
     if (replacesList(flags)
         && !knowsMembers
         && !configuration.value(MemberSettings.AWAIT_ADMISSION)) {
@@ -75,9 +70,9 @@ final class Discovery {
         : configuration;
   }
 
-  private static Properties storedMember(Path data) {
+  private static Properties storedMember(Path file) {
     Properties member = new Properties();
-    try (InputStream in = Files.newInputStream(data.resolve("member.properties"))) {
+    try (InputStream in = Files.newInputStream(file)) {
       member.load(in);
     } catch (IOException | IllegalArgumentException missingOrReportedByTheStart) {
       member.clear();

@@ -36,12 +36,14 @@ public record EtcdCommandLine(
 
   /** Creates a result without flags of etcd. */
   public EtcdCommandLine(ConfigOutcome outcome) {
-    this(outcome, List.of(), List.of(), configuration -> configuration, EtcdDataFlags.NONE);
+    this(outcome, List.of(), List.of(), (configuration, _, _) -> configuration, EtcdDataFlags.NONE);
   }
 
   /** A step that may read the data folder, and wait for other members. */
   public interface Completion {
-    Configuration complete(Configuration configuration) throws ConfigException;
+    /** Takes the file of the node's identity, and whether data from etcd name the members. */
+    Configuration complete(Configuration configuration, Path memberFile, boolean isFromEtcd)
+        throws ConfigException;
   }
 
   /**

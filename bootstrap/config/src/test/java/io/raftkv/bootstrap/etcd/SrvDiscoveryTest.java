@@ -29,8 +29,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 @Isolated
 final class SrvDiscoveryTest {
@@ -93,7 +91,10 @@ final class SrvDiscoveryTest {
             "--initial-advertise-peer-urls=http://127.0.0.1:" + port));
     EtcdCommandLine line = EtcdCommandLine.read(all, Map.of(), "3.7.0");
     return line.discovery()
-        .complete(assertInstanceOf(ConfigOutcome.Run.class, line.outcome()).configuration());
+        .complete(
+            assertInstanceOf(ConfigOutcome.Run.class, line.outcome()).configuration(),
+            data.resolve("member.properties"),
+            false);
   }
 
   private void assertRefused(String reason, int port, String... flags) {
@@ -128,12 +129,10 @@ final class SrvDiscoveryTest {
     assertRefused("cannot be read", 1, SRV);
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"", "member/snap/raftkv"})
-  void aMemberNeedsNoDnsOnceItsClusterExists(String place) throws Exception {
+  @Test
+  void aMemberNeedsNoDnsOnceItsClusterExists() throws Exception {
     String id = member(1, SRV).value(Settings.NODE_ID);
-    Path folder = Files.createDirectories(data.resolve(place));
-    Path file = Files.writeString(folder.resolve("member.properties"), "node_id=" + id);
+    Path file = Files.writeString(data.resolve("member.properties"), "node_id=" + id);
     assertEquals(3, member(1, SRV).value(Settings.INITIAL_CLUSTER).size());
     Files.writeString(file, "joined=true\nnode_id=" + id);
     service = "";

@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.doctor;
 
+import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.adapters.storage.offline.inspect.FolderUsage;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.HeapBudget;
@@ -34,7 +35,9 @@ final class ValuesCheck implements Check {
       return List.of(
           evaluate(
               HeapBudget.of(server.heapBytes(), server.regionBytes(), configuration),
-              FolderUsage.of(configuration.value(Settings.DATA_DIR), configuration.raftFolder())));
+              FolderUsage.of(
+                  DataDirectory.read(configuration.value(Settings.DATA_DIR)),
+                  configuration.raftFolder())));
     } catch (IOException e) {
       return List.of(); // the check of the memory reports that the JVM does not start
     }

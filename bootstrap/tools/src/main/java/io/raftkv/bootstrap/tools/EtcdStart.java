@@ -2,25 +2,33 @@ package io.raftkv.bootstrap.tools;
 
 import io.raftkv.adapters.raft.OfflineRaftMember;
 import io.raftkv.adapters.storage.cipher.DataKeys;
-import io.raftkv.adapters.storage.codec.StorageBatchCodec;
+import io.raftkv.adapters.storage.directory.DataDirectory;
+import io.raftkv.adapters.storage.directory.EtcdFiles;
+import io.raftkv.adapters.storage.directory.MemberFolder;
+import io.raftkv.adapters.storage.directory.Obstacle;
+import io.raftkv.adapters.storage.directory.Plan;
+import io.raftkv.adapters.storage.directory.Purpose;
 import io.raftkv.adapters.storage.keyring.StoredKeys;
 import io.raftkv.adapters.storage.member.MemberSnapshots;
 import io.raftkv.adapters.storage.offline.IoErrors;
 import io.raftkv.adapters.storage.offline.restore.Conversion;
-import io.raftkv.adapters.storage.offline.restore.MemberFolder;
 import io.raftkv.adapters.storage.offline.restore.QuorumRecovery;
 import io.raftkv.application.port.MasterKeys;
+import io.raftkv.application.port.Stored;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.log.OfflineMember;
 import io.raftkv.bolt.DamagedFileException;
 import io.raftkv.bolt.EtcdDatabase;
+import io.raftkv.bootstrap.config.ConfigException;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.EncryptionSettings;
 import io.raftkv.bootstrap.config.MemberSettings;
 import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.etcd.EtcdCommandLine;
 import io.raftkv.bootstrap.etcd.EtcdDataFlags;
 import io.raftkv.bootstrap.tools.context.ToolException;
 import io.raftkv.bootstrap.tools.convert.StartConversion;
+import io.raftkv.bootstrap.tools.folder.NodeFolders;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -66,10 +74,21 @@ public final class EtcdStart {
     return folder.exists() ? within(folder, given) : given;
   }
 
+  /** Returns the settings with the discovered members, unless the folder knows them. Blocks. */
+  public static Configuration discovered(EtcdCommandLine line, Configuration given)
+      throws ConfigException {
+    Path root = given.value(Settings.DATA_DIR);
+    Path data = MemberFolder.dataIn(root);
+    boolean isFromEtcd =
+        Files.exists(new EtcdFiles(root).database())
+            || !(DataDirectory.read(data).conversion() instanceof Stored.Absent);
+    return line.discovery().complete(given, MemberSnapshots.memberFile(data), isFromEtcd);
+  }
+
   private static Configuration within(MemberFolder folder, Configuration given) {
     Configuration moved = given.with(Settings.DATA_DIR, folder.data().toString());
     // --print-config names the default of the Raft log's folder as if it were set.
-    return given.raftFolder().equals(folder.root().resolve("raft"))
+    return given.raftFolder().equals(folder.root().resolve(DataDirectory.RAFT))
             || !given.isSet(Settings.RAFT_DIR)
         ? moved.with(Settings.RAFT_DIR, folder.raft().toString())
         : moved;
@@ -82,15 +101,18 @@ public final class EtcdStart {
    */
   public @Nullable String prepare(boolean asEtcd) {
     try {
-      usesMemberFolder = folder.exists() || (asEtcd && !folder.hasDataInRoot());
-      if (usesMemberFolder) {
-        if (folder.hasDataInRoot()) {
-          return "both "
-              + folder.root()
-              + " and "
-              + folder.etcd().member()
-              + " hold data of RaftKV; move that folder away, or everything beside it";
+      usesMemberFolder = asEtcd || folder.exists();
+      if (usesMemberFolder
+          && Plan.of(DataDirectory.read(folder.root()), Purpose.NEST) instanceof Plan.Refused no) {
+        if (no.obstacle() == Obstacle.DAMAGED) {
+          throw new IOException(no.reason());
         }
+        if (folder.exists()) {
+          return no.reason();
+        }
+        usesMemberFolder = false;
+      }
+      if (usesMemberFolder) {
         configuration = within(folder, configuration);
         convertIfNeeded();
       } else if (asEtcd && folder.etcd().exist()) {
@@ -150,18 +172,22 @@ public final class EtcdStart {
       return;
     }
     hasFilesOfEtcd = true;
+    DataDirectory found = conversion.found();
     // Peers may know the node's identity, so a conversion with one stays if it can.
-    boolean isCurrent = conversion.isOf(folder.etcd()) && !folder.keepsOriginal();
-    if (isCurrent && !forcesNewCluster && Files.exists(MemberSnapshots.memberFile(data()))) {
+    boolean isCurrent =
+        found.mark().isComplete()
+            && found.mark().fingerprint().equals(folder.etcd().fingerprint())
+            && !folder.keepsOriginal();
+    if (isCurrent && !forcesNewCluster && found.has(DataDirectory.MEMBER)) {
       return;
     }
-    OfflineMember member = member(conversion.isInterrupted() ? DataKeys.none() : keys());
+    OfflineMember member = member(found.isConversionInterrupted() ? DataKeys.none() : keys());
     if (conversion.isDisposable(member)) {
       convert(member, files);
       String address = conversion.initialMembers().get(configuration.value(Settings.NODE_ID));
       configuration = configuration.with(Settings.RAFT_ADDR, Objects.requireNonNull(address));
     } else if (!isCurrent) {
-      throw refused(
+      throw ToolException.failed(
           "both etcd and RaftKV have written to "
               + folder.root()
               + "; nothing was changed. To continue with etcd's data, move "
@@ -176,7 +202,7 @@ public final class EtcdStart {
   private void convert(OfflineMember member, List<Path> files)
       throws IOException, UnreadableBytesException {
     if (Files.notExists(folder.etcd().database())) {
-      throw refused(
+      throw ToolException.failed(
           folder.etcd().database()
               + " is missing; bring it back, or wipe the member by removing these too: "
               + files);
@@ -202,7 +228,9 @@ public final class EtcdStart {
   /** Makes the node the only member. As in etcd, the flag does nothing to a node without data. */
   private void forceNewCluster() throws IOException, UnreadableBytesException {
     Conversion conversion = new Conversion(data());
-    if (!conversion.hasState() || conversion.startRejectionReason() != null) {
+    DataDirectory found = conversion.found();
+    if ((found.newestSnapshot() == 0 && found.ownData().isEmpty())
+        || conversion.startRejectionReason() != null) {
       return;
     }
     DataKeys keys = keys();
@@ -215,7 +243,7 @@ public final class EtcdStart {
     } else if (!member.isOnlyMember(configuration.value(Settings.NODE_ID))) {
       if (QuorumRecovery.evenIfEmpty(data(), keys, member)
           instanceof QuorumRecovery.Result.Refused(String reason)) {
-        throw refused("--force-new-cluster: " + reason);
+        throw ToolException.failed("--force-new-cluster: " + reason);
       }
       log.accept(
           "--force-new-cluster: this node is now the only member; wipe the others before you add them again, and remove the flag");
@@ -241,14 +269,6 @@ public final class EtcdStart {
   }
 
   private OfflineRaftMember member(DataKeys keys) {
-    return new OfflineRaftMember(
-        MemberSnapshots.memberFile(data()),
-        configuration.raftFolder(),
-        new StorageBatchCodec(),
-        keys);
-  }
-
-  private static ToolException refused(String why) {
-    return new ToolException(ToolException.FAILED, why);
+    return new NodeFolders(0, data(), configuration.raftFolder(), keys).member();
   }
 }

@@ -4,10 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.storage.offline.restore.Conversion;
+import io.raftkv.bootstrap.config.ConfigException;
 import io.raftkv.bootstrap.config.ConfigOutcome;
+import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.etcd.EtcdCommandLine;
 import java.io.IOException;
@@ -255,5 +258,23 @@ final class EtcdStartTest {
     Files.move(folder.resolve("again/3.7/member"), root.resolve("member"));
     String reason = String.valueOf(new Conversion(root).startRejectionReason());
     assertTrue(reason.matches(".* were restored .* move everything else away.*"), reason);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "member.properties",
+        "member/snap/raftkv/member.properties",
+        "member/snap/db",
+        "etcd-conversion.properties"
+      })
+  void aFolderThatKnowsItsMembersNeedsNoDiscovery(String file) throws Exception {
+    List<String> flags =
+        List.of("--data-dir=" + folder.resolve("new"), "--discovery=http://localhost:1");
+    EtcdCommandLine line = EtcdCommandLine.read(flags, Map.of(), "3.7.0");
+    Configuration given = assertInstanceOf(ConfigOutcome.Run.class, line.outcome()).configuration();
+    assertThrows(ConfigException.class, () -> EtcdStart.discovered(line, given));
+    Files.writeString(create("new/" + file), "joined=true");
+    assertEquals(given, EtcdStart.discovered(line, given));
   }
 }

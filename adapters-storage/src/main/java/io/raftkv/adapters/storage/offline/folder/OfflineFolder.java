@@ -1,70 +1,91 @@
 package io.raftkv.adapters.storage.offline.folder;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.directory.DataDirectory;
+import io.raftkv.adapters.storage.directory.Plan;
+import io.raftkv.adapters.storage.directory.Purpose;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.offline.Progress;
-import io.raftkv.adapters.storage.recovery.DataFolderNames;
+import io.raftkv.application.port.UnreadableBytesException;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 
 /**
- * A data folder that is open for reading only. No server can use the folder meanwhile, unless the
- * lock file is missing.
+ * A data folder that a tool uses. The folder is checked, locked against servers, and checked again,
+ * so that a refusal creates nothing and the work sees what was checked.
  */
-public record OfflineFolder(Folder log, Folder snapshots, Closeable share) implements Closeable {
-  private static final String ADVICE = "; give the folder that the server has as storage.data_dir";
-
-  /** The result of opening a folder. */
-  public sealed interface Result {
-    /** The folder cannot be read. The reason says why, and what to do. */
-    record Unusable(String reason) implements Result {}
-
-    /** The folder is open. */
-    record Opened(OfflineFolder folder) implements Result {}
+public record OfflineFolder(DataDirectory found, Folder log, Folder snapshots) {
+  /** The work of a tool, which runs while the folder is locked. */
+  public interface Work<R> {
+    R run(OfflineFolder folder) throws IOException, UnreadableBytesException;
   }
 
-  public static Result open(Path dataFolder, DataKeys keys, Progress progress) throws IOException {
-    String rejectionReason = rejectionReason(dataFolder);
-    if (rejectionReason != null) {
-      return new Result.Unusable(rejectionReason);
+  /** Runs work that only reads. It keeps servers out, unless the lock file is missing. */
+  public static <R> R read(
+      Path path,
+      Purpose purpose,
+      DataKeys keys,
+      Progress progress,
+      Function<String, R> refused,
+      Work<R> work)
+      throws IOException {
+    DataDirectory found = DataDirectory.read(path);
+    if (Plan.of(found, purpose) instanceof Plan.Refused no) {
+      return refused.apply(no.reason());
     }
-    Path log = dataFolder.resolve(DataFolderNames.LOG);
-    Path snapshots = dataFolder.resolve(DataFolderNames.SNAPSHOTS);
-    return open(
-        dataFolder.toString(),
-        new ReadOnlyFolder(NioFolder.existing(log, keys), Files.isDirectory(log), progress),
-        new ReadOnlyFolder(
-            NioFolder.existing(snapshots, keys), Files.isDirectory(snapshots), progress));
+    Function<String, Folder> view =
+        name ->
+            new ReadOnlyFolder(
+                NioFolder.existing(path.resolve(name), keys), found.has(name + "/"), progress);
+    return new OfflineFolder(
+            found, view.apply(DataDirectory.LOG), view.apply(DataDirectory.SNAPSHOTS))
+        .locked(purpose, DataDirectory::read, refused, work);
   }
 
-  /** Returns why this is not a data folder, or null if it may be one. */
-  public static @Nullable String rejectionReason(Path dataFolder) {
-    if (!Files.exists(dataFolder)) {
-      return "there is no folder " + dataFolder + ADVICE;
+  /** Runs work that changes the folder, or creates it. It keeps servers and other tools out. */
+  public static <R> R change(
+      Path path, Purpose purpose, DataKeys keys, Function<String, R> refused, Work<R> work)
+      throws IOException {
+    DataDirectory found = DataDirectory.read(path);
+    if (Plan.of(found, purpose) instanceof Plan.Refused no) {
+      return refused.apply(no.reason());
     }
-    return Files.isDirectory(dataFolder.resolve(DataFolderNames.LOG))
-            || Files.isDirectory(dataFolder.resolve(DataFolderNames.SNAPSHOTS))
-        ? null
-        : dataFolder
-            + " is not a data folder of RaftKV: there is neither a folder wal nor a folder"
-            + " snapshots in it"
-            + ADVICE;
+    Folder log = NioFolder.at(path.resolve(DataDirectory.LOG), keys);
+    Folder snapshots = NioFolder.at(path.resolve(DataDirectory.SNAPSHOTS), keys);
+    return new OfflineFolder(found, log, snapshots)
+        .locked(purpose, DataDirectory::read, refused, work);
   }
 
-  public static Result open(String name, Folder log, Folder snapshots) throws IOException {
-    Closeable share = log.tryShare(DataFolderNames.LOCK);
-    return share == null
-        ? new Result.Unusable(
-            name + " is in use by a running server; stop that first, or look at a copy")
-        : new Result.Opened(new OfflineFolder(log, snapshots, share));
+  /** Takes the lock, checks the folder as the reader finds it then, and runs the work. */
+  public <R> R locked(
+      Purpose purpose,
+      Function<Path, DataDirectory> reader,
+      Function<String, R> refused,
+      Work<R> work)
+      throws IOException {
+    String name = DataDirectory.LOCK;
+    try (Closeable lock = log instanceof ReadOnlyFolder ? log.tryShare(name) : log.tryLock(name)) {
+      if (lock == null) {
+        return refused.apply(found.path() + " is in use by " + holderAndAdvice(purpose));
+      }
+      DataDirectory now = reader.apply(found.path());
+      return Plan.of(now, purpose) instanceof Plan.Refused no
+          ? refused.apply(no.reason())
+          : work.run(new OfflineFolder(now, log, snapshots));
+    } catch (UnreadableBytesException e) {
+      return refused.apply(String.valueOf(e.getMessage()));
+    }
   }
 
-  @Override
-  public void close() throws IOException {
-    share.close();
+  private static String holderAndAdvice(Purpose purpose) {
+    return switch (purpose) {
+      case RESTORE -> "a server or another restore; restore into a new folder";
+      case CONVERT, CONTINUE_CONVERSION -> "a server or another tool; stop that first";
+      case MIGRATE, RECOVER -> "a running server; stop that first: kill -TERM, and wait";
+      default -> "a running server; stop that first, or look at a copy";
+    };
   }
 }

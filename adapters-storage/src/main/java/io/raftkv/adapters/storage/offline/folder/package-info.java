@@ -1,3 +1,3 @@
-/** The read-only access to a data folder. */
+/** The access of the tools to a data folder. */
 @org.jspecify.annotations.NullMarked
 package io.raftkv.adapters.storage.offline.folder;

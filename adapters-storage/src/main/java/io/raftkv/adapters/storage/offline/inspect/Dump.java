@@ -1,12 +1,12 @@
 package io.raftkv.adapters.storage.offline.inspect;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.directory.Purpose;
 import io.raftkv.adapters.storage.disk.DiskFile;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.offline.Progress;
 import io.raftkv.adapters.storage.offline.folder.OfflineFolder;
 import io.raftkv.adapters.storage.offline.folder.ReadOnlyFolder;
-import io.raftkv.adapters.storage.recovery.DataFolderNames;
 import io.raftkv.adapters.storage.recovery.Recovery;
 import io.raftkv.adapters.storage.segment.SegmentFile;
 import io.raftkv.adapters.storage.segment.SegmentReader;
@@ -16,7 +16,6 @@ import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.command.LogEntry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -86,22 +85,13 @@ public final class Dump {
   public static Result ofFolder(
       Path dataFolder, DataKeys keys, Range range, DumpSink sink, Progress progress)
       throws IOException {
-    if (Files.exists(dataFolder.resolve(DataFolderNames.MEMBER))) {
-      return new Result.Unusable(
-          dataFolder
-              + " belongs to a node of a cluster, whose log is not shown; give a file of its"
-              + " snapshots by --from");
-    }
-    return switch (OfflineFolder.open(dataFolder, keys, progress)) {
-      case OfflineFolder.Result.Unusable(String reason) -> new Result.Unusable(reason);
-      case OfflineFolder.Result.Opened(OfflineFolder folder) -> {
-        try (folder) {
-          yield ofLog(folder.log(), folder.snapshots(), range, sink, progress);
-        } catch (UnreadableBytesException e) {
-          yield new Result.Unusable(String.valueOf(e.getMessage()));
-        }
-      }
-    };
+    return OfflineFolder.read(
+        dataFolder,
+        Purpose.DUMP,
+        keys,
+        progress,
+        Result.Unusable::new,
+        folder -> ofLog(folder.log(), folder.snapshots(), range, sink, progress));
   }
 
   /** Shows the log in these folders. */

@@ -1,10 +1,9 @@
 package io.raftkv.adapters.storage.offline.inspect;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
-import io.raftkv.adapters.storage.disk.Folder;
+import io.raftkv.adapters.storage.directory.Purpose;
 import io.raftkv.adapters.storage.offline.Progress;
 import io.raftkv.adapters.storage.offline.folder.OfflineFolder;
-import io.raftkv.adapters.storage.recovery.DataFolderNames;
 import io.raftkv.adapters.storage.recovery.StartPreview;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.application.port.UnreadableBytesException;
@@ -48,32 +47,21 @@ public final class MemberVerifier {
       OfflineMember.Identity identity = member.identity();
       return identity == null
           ? new Result.NoMember()
-          : of(dataFolder, keys, identity, member, progress);
+          : OfflineFolder.read(
+              dataFolder,
+              Purpose.VERIFY_MEMBER,
+              keys,
+              progress,
+              Result.Unusable::new,
+              folder ->
+                  new Result.Verified(
+                      new MemberVerifier().verify(folder, identity, member, progress)));
     } catch (UnreadableBytesException e) {
       return new Result.Unusable(String.valueOf(e.getMessage()));
     }
   }
 
-  private static Result of(
-      Path dataFolder,
-      DataKeys keys,
-      OfflineMember.Identity identity,
-      OfflineMember member,
-      Progress progress)
-      throws IOException, UnreadableBytesException {
-    return switch (OfflineFolder.open(dataFolder, keys, progress)) {
-      case OfflineFolder.Result.Unusable(String reason) -> new Result.Unusable(reason);
-      case OfflineFolder.Result.Opened(OfflineFolder folder) -> {
-        try (folder) {
-          yield new Result.Verified(
-              new MemberVerifier().verify(dataFolder, folder, identity, member, progress));
-        }
-      }
-    };
-  }
-
   private MemberReport verify(
-      Path dataFolder,
       OfflineFolder folder,
       OfflineMember.Identity identity,
       OfflineMember member,
@@ -93,8 +81,8 @@ public final class MemberVerifier {
     damage.addAll(member.damagedFiles());
     OfflineMember.Log log = member.read(covered, entry -> {});
     String refusal = member.rejectionReason();
-    if (refusal == null) {
-      refusal = strayLog(dataFolder, folder.log());
+    if (refusal == null && folder.found().hasStandaloneLog()) {
+      refusal = folder.found().path() + " holds the log of a standalone server besides";
     }
     String wrong = damageIn(log);
     if (wrong != null) {
@@ -130,24 +118,13 @@ public final class MemberVerifier {
         refusal);
   }
 
-  private static @Nullable String strayLog(Path dataFolder, Folder log) throws IOException {
-    return log.list().stream().allMatch(DataFolderNames.LOCK::equals)
-        ? null
-        : dataFolder + " holds the log of a standalone server besides";
-  }
-
   private @Nullable String damageIn(OfflineMember.Log log) {
     return switch (log) {
       case OfflineMember.Log.Missing _ -> null; // the member reports it if that is an error
       case OfflineMember.Log.Damaged(String what) -> what;
       case OfflineMember.Log.Sound(String folder, long first, long last, _, _, _) ->
           last >= first && first > covered + 1
-              ? "entries "
-                  + (covered + 1)
-                  + " to "
-                  + (first - 1)
-                  + " are neither in a sound snapshot nor in "
-                  + folder
+              ? StartPreview.gap(covered + 1, first - 1, folder)
               : null;
     };
   }

@@ -1,7 +1,7 @@
 package io.raftkv.adapters.storage.offline.inspect;
 
+import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.adapters.storage.disk.Folder;
-import io.raftkv.adapters.storage.recovery.DataFolderNames;
 import io.raftkv.adapters.storage.segment.DurableMark;
 import io.raftkv.adapters.storage.segment.SegmentFile;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
@@ -32,7 +32,7 @@ final class StrayFiles {
     }
     Set<String> segments =
         SegmentFile.list(log).stream().map(SegmentFile::name).collect(Collectors.toSet());
-    Set<String> known = Set.of(DataFolderNames.LOCK, DurableMark.NAME);
+    Set<String> known = Set.of(DataDirectory.LOCK, DurableMark.NAME);
     for (String name : log.list()) {
       if (!segments.contains(name) && !known.contains(name) && !name.endsWith(TEMPORARY)) {
         notes.add(unknownFile(log, name));

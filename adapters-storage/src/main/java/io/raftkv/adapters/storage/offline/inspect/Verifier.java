@@ -1,6 +1,7 @@
 package io.raftkv.adapters.storage.offline.inspect;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.directory.Purpose;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.offline.IoErrors;
 import io.raftkv.adapters.storage.offline.Progress;
@@ -46,19 +47,13 @@ public final class Verifier {
    * @throws IOException if the folders cannot be read; an unreadable file is reported as damage
    */
   public static Result of(Path dataFolder, DataKeys keys, Progress progress) throws IOException {
-    return switch (OfflineFolder.open(dataFolder, keys, progress)) {
-      case OfflineFolder.Result.Unusable(String reason) -> new Result.Unusable(reason);
-      case OfflineFolder.Result.Opened(OfflineFolder folder) -> {
-        try (folder) {
-          String incomplete = IncompleteFolder.rejectionReason(dataFolder, false);
-          yield incomplete != null
-              ? new Result.Unusable(incomplete)
-              : new Result.Verified(of(folder.log(), folder.snapshots(), progress));
-        } catch (UnreadableBytesException e) {
-          yield new Result.Unusable(String.valueOf(e.getMessage()));
-        }
-      }
-    };
+    return OfflineFolder.read(
+        dataFolder,
+        Purpose.VERIFY_ALONE,
+        keys,
+        progress,
+        Result.Unusable::new,
+        folder -> new Result.Verified(of(folder.log(), folder.snapshots(), progress)));
   }
 
   /** Verifies these folders, which nobody may change meanwhile. */

@@ -1,12 +1,13 @@
 package io.raftkv.adapters.storage.offline.restore;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.directory.DataDirectory;
+import io.raftkv.adapters.storage.directory.Purpose;
 import io.raftkv.adapters.storage.disk.Folder;
-import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.offline.Progress;
 import io.raftkv.adapters.storage.offline.folder.OfflineFolder;
 import io.raftkv.adapters.storage.offline.folder.ReadOnlyFolder;
-import io.raftkv.adapters.storage.recovery.DataFolderNames;
+import io.raftkv.adapters.storage.recovery.StartPreview;
 import io.raftkv.adapters.storage.snapshot.MalformedSnapshotException;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.application.port.UnreadableBytesException;
@@ -15,9 +16,7 @@ import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.standby.StandbyState;
-import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,71 +95,51 @@ public final class QuorumRecovery {
       Path dataFolder, DataKeys keys, OfflineMember member, boolean dryRun, Progress progress)
       throws IOException {
     try (SeedState state = new SeedState(keys)) {
-      return recover(new QuorumRecovery(dataFolder, keys, member, state, false), dryRun, progress);
-    } catch (UnreadableBytesException e) {
-      return new Result.Refused(String.valueOf(e.getMessage()));
+      return new QuorumRecovery(dataFolder, keys, member, state, false).recover(dryRun, progress);
     }
   }
 
   /** Works as {@link #of}, but also for a store that has never had a write. It gets no snapshot. */
   public static Result evenIfEmpty(Path dataFolder, DataKeys keys, OfflineMember member)
-      throws IOException, UnreadableBytesException {
+      throws IOException {
     try (SeedState state = new SeedState(keys)) {
       QuorumRecovery node = new QuorumRecovery(dataFolder, keys, member, state, false);
       node.takesEmptyStore = true;
-      return recover(node, false, Progress.NONE);
+      return node.recover(false, Progress.NONE);
     }
   }
 
   /** Loads the newest state of any group, and changes no file. */
   static Result read(Path dataFolder, DataKeys keys, OfflineMember member, SeedState into)
       throws IOException {
-    try {
-      return recover(new QuorumRecovery(dataFolder, keys, member, into, true), true, Progress.NONE);
-    } catch (UnreadableBytesException e) {
-      return new Result.Refused(String.valueOf(e.getMessage()));
-    }
+    return new QuorumRecovery(dataFolder, keys, member, into, true).recover(true, Progress.NONE);
   }
 
-  private static Result recover(QuorumRecovery node, boolean dryRun, Progress progress)
-      throws IOException, UnreadableBytesException {
-    Path dataFolder = node.dataFolder;
-    String rejectionReason = OfflineFolder.rejectionReason(dataFolder);
-    if (rejectionReason != null) {
-      return new Result.Refused(rejectionReason);
-    }
-    OfflineMember.Identity identity = node.member.identity();
-    if (identity == null) {
-      return new Result.Refused(
-          dataFolder
-              + " belongs to no node of a cluster: there is no "
-              + DataFolderNames.MEMBER
-              + " in it; a server alone starts with it, raftkv migrate makes it the first of a"
-              + " cluster, and what was recovered or restored starts with raft.bootstrap");
-    }
-    Path log = dataFolder.resolve(DataFolderNames.LOG);
-    NioFolder lockFolder = dryRun ? NioFolder.existing(log) : NioFolder.at(log);
-    try (Closeable lock =
-        dryRun
-            ? lockFolder.tryShare(DataFolderNames.LOCK)
-            : lockFolder.tryLock(DataFolderNames.LOCK)) {
-      return lock == null
-          ? new Result.Refused(
-              dataFolder + " is in use by a running server; stop that first: kill -TERM, and wait")
-          : node.run(identity, dryRun, progress);
+  private Result recover(boolean dryRun, Progress progress) throws IOException {
+    OfflineFolder.Work<Result> work = folder -> run(folder.snapshots(), dryRun, progress);
+    try {
+      // A folder without an identity is refused, and must not even get a lock file.
+      return dryRun || member.identity() == null
+          ? OfflineFolder.read(
+              dataFolder, Purpose.RECOVER, keys, Progress.NONE, Result.Refused::new, work)
+          : OfflineFolder.change(dataFolder, Purpose.RECOVER, keys, Result.Refused::new, work);
+    } catch (UnreadableBytesException e) {
+      return new Result.Refused(String.valueOf(e.getMessage()));
     } catch (UnreadableValueException e) {
       return refused(e.getMessage() + ": recover another node of the cluster, or restore a backup");
     }
   }
 
-  private Result run(OfflineMember.Identity identity, boolean dryRun, Progress progress)
+  private Result run(Folder files, boolean dryRun, Progress progress)
       throws IOException, UnreadableBytesException {
-    Path path = dataFolder.resolve(DataFolderNames.SNAPSHOTS);
-    Folder read =
-        new ReadOnlyFolder(NioFolder.existing(path, keys), Files.isDirectory(path), progress);
-    SnapshotFolder snapshots = new SnapshotFolder(read);
-    long covered = load(snapshots, progress);
-    return switch (member.read(covered, entry -> state.state().apply(entry))) {
+    OfflineMember.Identity identity = member.identity();
+    if (identity == null) {
+      return new Result.Refused(
+          "%s belongs to no node of a cluster: there is no %s in it; a server alone starts with it, raftkv migrate makes it the first of a cluster, and what was recovered or restored starts with raft.bootstrap"
+              .formatted(dataFolder, DataDirectory.MEMBER));
+    }
+    long covered = load(new SnapshotFolder(new ReadOnlyFolder(files, true, progress)), progress);
+    return switch (member.read(covered, state.target()::apply)) {
       case OfflineMember.Log.Missing(String folder) ->
           refused(
               "the log of node "
@@ -179,15 +158,16 @@ public final class QuorumRecovery {
           yield refused(missing);
         }
         if (!takesShards
-            && !(state.ownership().shards().isEmpty() && state.ownership().ownedRanges().isAll())) {
+            && !(state.machine().ownership().shards().isEmpty()
+                && state.machine().ownership().ownedRanges().isAll())) {
           yield refused(
               "the store has shards, and one node may lack some: run raftkv recover --to-backup FILE with the data folders of all nodes that are left, and restore that file");
         }
-        if (state.role().is(StandbyState.Role.COPYING)) {
+        if (state.machine().role().is(StandbyState.Role.COPYING)) {
           yield refused(
               "this standby was copying its primary, so its keys are incomplete: let a new cluster follow");
         }
-        if (state.role().refusesWrites()) {
+        if (state.machine().role().refusesWrites()) {
           notes.add(
               "this was a standby or demoted; the recovered store takes writes, so demote the other site");
         }
@@ -199,9 +179,9 @@ public final class QuorumRecovery {
                 log,
                 Math.max(0, log.last() - Math.max(covered, log.first() - 1)),
                 state.view(),
-                state.authState(),
+                state.machine().authState(),
                 notes);
-        yield new Result.Recovered(report, dryRun ? null : writeSeed());
+        yield new Result.Recovered(report, dryRun ? null : writeSeed(new SnapshotFolder(files)));
       }
     };
   }
@@ -247,26 +227,17 @@ public final class QuorumRecovery {
 
   private String gap(long from, long to, OfflineMember.Log.Sound log) {
     String also = notes.isEmpty() ? "" : "; " + String.join("; ", notes);
-    return "entries "
-        + from
-        + " to "
-        + to
-        + " are neither in a sound snapshot nor in "
-        + log.folder()
-        + also;
+    return StartPreview.gap(from, to, log.folder()) + also;
   }
 
   /**
    * Writes the snapshot and moves the other files aside. The order makes an interruption harmless;
    * see the class description.
    */
-  private Kept writeSeed() throws IOException {
+  private Kept writeSeed(SnapshotFolder snapshots) throws IOException {
     if (state.view().appliedIndex() == 0) {
       return new Kept("", member.setLogAside(), member.setIdentityAside());
     }
-    SnapshotFolder snapshots =
-        new SnapshotFolder(NioFolder.at(dataFolder.resolve(DataFolderNames.SNAPSHOTS), keys));
-    snapshots.removeUnfinished();
     SnapshotFolder.Step setAside =
         () -> {
           for (SnapshotFolder.Stored damaged : bad) {
@@ -274,9 +245,7 @@ public final class QuorumRecovery {
           }
           var _ = member.setLogAside();
         };
-    SnapshotFolder.Stored stored =
-        state.write(
-            snapshots, (image, nowMillis) -> snapshots.writeSeed(image, nowMillis, setAside));
+    SnapshotFolder.Stored stored = state.write(snapshots, true, setAside);
     return new Kept(snapshots.describe(stored), member.setLogAside(), member.setIdentityAside());
   }
 }

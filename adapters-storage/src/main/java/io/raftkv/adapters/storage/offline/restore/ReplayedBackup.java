@@ -1,8 +1,8 @@
 package io.raftkv.adapters.storage.offline.restore;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.adapters.storage.offline.Progress;
-import io.raftkv.adapters.storage.recovery.DataFolderNames;
 import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
 import io.raftkv.adapters.storage.snapshot.SnapshotReader;
 import io.raftkv.adapters.storage.snapshot.SnapshotWriter;
@@ -85,10 +85,10 @@ public final class ReplayedBackup {
   public static Result of(
       InputStream backup, Records records, long millis, Path folder, Progress progress)
       throws IOException, MalformedBytesException {
-    Path restoring = folder.resolve(DataFolderNames.RESTORING);
+    Path restoring = folder.resolve(DataDirectory.RESTORING);
     // Beside the shards of an interrupted restore, the folder must stay as the mark that they are
     // unfinished.
-    boolean isMark = Files.exists(folder.resolve(DataFolderNames.SHARDS));
+    boolean isMark = Files.exists(folder.resolve(DataDirectory.SHARDS));
     try (WorkFolder work = WorkFolder.at(isMark ? restoring.resolve("replay") : restoring)) {
       SortedBackup base = new SortedBackup(work, (_, _) -> true);
       SnapshotHeader header;

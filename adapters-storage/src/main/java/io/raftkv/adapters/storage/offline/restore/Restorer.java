@@ -1,24 +1,22 @@
 package io.raftkv.adapters.storage.offline.restore;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
-import io.raftkv.adapters.storage.disk.DiskFile;
-import io.raftkv.adapters.storage.disk.DiskInputStream;
-import io.raftkv.adapters.storage.disk.Folder;
-import io.raftkv.adapters.storage.disk.NioFolder;
+import io.raftkv.adapters.storage.directory.DataDirectory;
+import io.raftkv.adapters.storage.directory.Plan;
+import io.raftkv.adapters.storage.directory.Purpose;
 import io.raftkv.adapters.storage.offline.Progress;
 import io.raftkv.adapters.storage.offline.SnapshotSummary;
-import io.raftkv.adapters.storage.offline.folder.ReadOnlyFolder;
-import io.raftkv.adapters.storage.recovery.DataFolderNames;
-import io.raftkv.adapters.storage.snapshot.MalformedSnapshotException;
+import io.raftkv.adapters.storage.offline.folder.OfflineFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotAdoption;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotReader;
+import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.snapshot.StateCheck;
-import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -69,9 +67,8 @@ public final class Restorer {
    * Returns why nothing can be restored into the folder, and what to do; null if a restore can
    * begin.
    */
-  public static @Nullable String rejectionReason(Path dataFolder) throws IOException {
-    List<String> existing = ExistingData.of(dataFolder);
-    return existing.isEmpty() ? null : occupied(dataFolder.toString(), existing).reason();
+  public static @Nullable String rejectionReason(Path dataFolder) {
+    return Plan.of(DataDirectory.read(dataFolder), Purpose.RESTORE).rejectionReason();
   }
 
   /**
@@ -81,23 +78,13 @@ public final class Restorer {
    */
   public static Result of(Path file, Path dataFolder, DataKeys keys, Progress progress)
       throws IOException {
-    List<String> existing = ExistingData.of(dataFolder);
-    if (!existing.isEmpty()) {
-      return occupied(dataFolder.toString(), existing);
-    }
-    Path name = file.getFileName();
-    if (name == null) {
-      return new Result.Refused(file + " is not a file");
-    }
-    Folder source = ReadOnlyFolder.holding(file, DataKeys.none(), progress);
-    try (DiskFile snapshot = source.openToRead(name.toString())) {
-      progress.expect(2 * snapshot.size());
-      var _ = SnapshotReader.load(new DiskInputStream(snapshot), new StateCheck());
-      return into(dataFolder, keys, file.toString(), new DiskInputStream(snapshot), true);
-    } catch (UnreadableBytesException e) {
-      return unreadable(file.toString(), e);
-    } catch (MalformedSnapshotException e) {
-      return malformed(file.toString(), e);
+    try (InputStream first = Files.newInputStream(file);
+        InputStream second = Files.newInputStream(file)) {
+      progress.expect(2 * Files.size(file));
+      var _ = SnapshotReader.load(progress.counting(first), new StateCheck());
+      return of(second, file.toString(), dataFolder, keys, progress);
+    } catch (MalformedBytesException e) {
+      return refused(file.toString(), e);
     }
   }
 
@@ -111,7 +98,7 @@ public final class Restorer {
   public static Result of(
       InputStream in, String from, Path dataFolder, DataKeys keys, Progress progress)
       throws IOException {
-    return of(in, from, dataFolder, keys, progress, true);
+    return into(dataFolder, keys, folder -> adopt(folder, from, progress.counting(in), true));
   }
 
   /**
@@ -121,49 +108,28 @@ public final class Restorer {
   public static Result onTrial(
       InputStream in, String from, Path dataFolder, DataKeys keys, Progress progress)
       throws IOException {
-    return of(in, from, dataFolder, keys, progress, false);
+    return into(dataFolder, keys, folder -> adopt(folder, from, progress.counting(in), false));
   }
 
-  private static Result of(
-      InputStream in,
-      String from,
-      Path dataFolder,
-      DataKeys keys,
-      Progress progress,
-      boolean restored)
+  /** Runs a restore of any kind, without the shards that an interrupted one has left. */
+  static Result into(Path dataFolder, DataKeys keys, OfflineFolder.Work<Result> restore)
       throws IOException {
-    List<String> existing = ExistingData.of(dataFolder);
-    if (!existing.isEmpty()) {
-      return occupied(dataFolder.toString(), existing);
-    }
-    return into(dataFolder, keys, from, progress.counting(in), restored);
+    return OfflineFolder.change(
+        dataFolder,
+        Purpose.RESTORE,
+        keys,
+        Result.Refused::new,
+        folder -> {
+          WorkFolder.remove(dataFolder.resolve(DataDirectory.SHARDS));
+          return restore.run(folder);
+        });
   }
 
-  private static Result into(
-      Path dataFolder, DataKeys keys, String from, InputStream source, boolean restored)
+  /** Stores the snapshot in a folder that is checked and locked. */
+  static Result adopt(OfflineFolder locked, String from, InputStream source, boolean restored)
       throws IOException {
-    return into(
-        dataFolder.toString(),
-        NioFolder.at(dataFolder.resolve(DataFolderNames.LOG)),
-        NioFolder.at(dataFolder.resolve(DataFolderNames.SNAPSHOTS), keys),
-        from,
-        source,
-        restored);
-  }
-
-  /** Restores into these folders, and locks out all servers and other restores meanwhile. */
-  static Result into(
-      String name, Folder log, Folder snapshots, String from, InputStream source, boolean restored)
-      throws IOException {
-    try (Closeable lock = log.tryLock(DataFolderNames.LOCK)) {
-      if (lock == null) {
-        return inUse(name);
-      }
-      List<String> existing = ExistingData.of(log, snapshots);
-      if (!existing.isEmpty()) {
-        return occupied(name, existing);
-      }
-      SnapshotFolder folder = new SnapshotFolder(snapshots);
+    try {
+      SnapshotFolder folder = new SnapshotFolder(locked.snapshots());
       folder.removeUnfinished();
       SnapshotAdoption.Adopted adopted = new SnapshotAdoption(folder).ofSeed(source, restored);
       return new Result.Restored(
@@ -171,40 +137,16 @@ public final class Restorer {
           adopted.bytes(),
           SnapshotSummary.of(adopted.header()),
           adopted.authState());
-    } catch (UnreadableBytesException e) {
-      return unreadable(from, e);
-    } catch (MalformedSnapshotException e) {
-      return malformed(from, e);
+    } catch (MalformedBytesException e) {
+      return refused(from, e);
     }
   }
 
-  static Result inUse(String name) {
+  static Result refused(String from, MalformedBytesException e) {
     return new Result.Refused(
-        name + " is in use by a server or another restore; restore into a new folder");
-  }
-
-  static Result unreadable(String from, UnreadableBytesException e) {
-    return new Result.Refused(String.valueOf(e.in(from).getMessage()));
-  }
-
-  static Result malformed(String from, MalformedSnapshotException e) {
-    return new Result.Refused(
-        from
-            + " is not a whole snapshot: "
-            + e.getMessage()
-            + "; nothing was restored: take another snapshot or backup");
-  }
-
-  private static Result.Refused occupied(String name, List<String> existing) {
-    return new Result.Refused(
-        ExistingData.isRestored(existing)
-            ? name
-                + " holds a snapshot already, as a restore leaves it ("
-                + existing.getFirst()
-                + "): start the server with it, or restore into a new folder"
-            : name
-                + " is not empty: "
-                + ExistingData.describe(existing)
-                + "; nothing was changed: restore into a new folder");
+        e instanceof UnreadableBytesException unreadable
+            ? String.valueOf(unreadable.in(from).getMessage())
+            : "%s is not a whole snapshot: %s; nothing was restored: take another snapshot or backup"
+                .formatted(from, e.getMessage()));
   }
 }

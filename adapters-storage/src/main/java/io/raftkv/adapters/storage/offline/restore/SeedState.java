@@ -4,26 +4,21 @@ import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.recovery.RecoveryTarget;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
-import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.log.ReplicatedState;
-import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.dedup.RequestLimits;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.mvcc.Retention;
-import io.raftkv.domain.ownership.ShardOwnership;
-import io.raftkv.domain.snapshot.StateCheck;
 import io.raftkv.domain.snapshot.StateImage;
 import io.raftkv.domain.state.ChangeListener;
-import io.raftkv.domain.state.StandbyRole;
 import io.raftkv.domain.state.StateMachine;
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.List;
 
 /** The state of a data folder, written as a seed: the snapshot that a new log starts from. */
 final class SeedState implements Closeable {
   private final SpilledValues values;
   private final StateMachine machine;
-  private final ReplicatedState state;
 
   SeedState(DataKeys keys) {
     this(keys, Runtime.getRuntime().maxMemory() / 4);
@@ -34,33 +29,19 @@ final class SeedState implements Closeable {
     values = new SpilledValues(keys, heapBytes);
     machine =
         new StateMachine(new Retention(0, 0), RequestLimits.STANDARD, values, ChangeListener.NONE);
-    state = ReplicatedState.of(machine);
   }
 
   /** Returns the state that a recovery fills. */
-  ReplicatedState state() {
-    return state;
-  }
-
   RecoveryTarget target() {
-    return RecoveryTarget.of(state);
-  }
-
-  ShardOwnership ownership() {
-    return machine.ownership();
-  }
-
-  StandbyRole role() {
-    return machine.role();
+    return RecoveryTarget.of(ReplicatedState.of(machine));
   }
 
   AppliedState view() {
     return machine.view();
   }
 
-  /** Returns the users and API keys of the state. */
-  AuthState authState() {
-    return machine.authState();
+  StateMachine machine() {
+    return machine;
   }
 
   /**
@@ -76,32 +57,15 @@ final class SeedState implements Closeable {
     }
   }
 
-  /** A way to write the state as a snapshot. */
-  interface ImageWriter {
-    SnapshotFolder.Written write(StateImage image, long nowMillis) throws IOException;
-  }
-
-  /**
-   * Writes the snapshot and verifies it by reading it.
-   *
-   * @throws IOException if the disk fails or is full, or if it returns other data
-   */
-  SnapshotFolder.Stored write(SnapshotFolder snapshots, ImageWriter writer) throws IOException {
-    SnapshotFolder.Stored stored;
+  /** Writes the state by {@link SnapshotFolder#writeSeed}. A new store gets a new identity. */
+  SnapshotFolder.Stored write(
+      SnapshotFolder snapshots, boolean isNewStore, SnapshotFolder.Step beforeNamed)
+      throws IOException {
     try (StateImage image = machine.image()) {
-      stored = writer.write(image, System.currentTimeMillis()).stored();
+      SnapshotHeader header = new SnapshotHeader(image.view(), System.currentTimeMillis());
+      return snapshots.writeSeed(
+          image, isNewStore ? header.asSeed(true) : header, List.of(), beforeNamed);
     }
-    try {
-      SnapshotHeader read = snapshots.load(stored, new StateCheck());
-      if (!read.view().hash().equals(view().hash())) {
-        throw new IOException(snapshots.describe(stored) + " holds another state than was written");
-      }
-    } catch (MalformedBytesException e) {
-      throw new IOException(
-          snapshots.describe(stored) + " was written and cannot be read again: " + e.getMessage(),
-          e);
-    }
-    return stored;
   }
 
   /** Removes the temporary files. The values cannot be read afterwards. */

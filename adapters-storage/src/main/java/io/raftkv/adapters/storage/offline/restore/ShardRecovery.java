@@ -103,10 +103,11 @@ public final class ShardRecovery {
         } else if (log.acknowledged() == OfflineMember.Log.Sound.UNKNOWN) {
           notes.add("note: " + folder + " is a copy: its node may have acknowledged more entries");
         }
-        if (group == 0 || !state.ownership().isUndivided()) { // else it has never had keys
+        if (group == 0
+            || !state.machine().ownership().isUndivided()) { // else it has never had keys
           newest.merge(
               group,
-              new Replica(group, folder, keys, member, state.view(), state.ownership()),
+              new Replica(group, folder, keys, member, state.view(), state.machine().ownership()),
               BinaryOperator.maxBy(BY_AGE));
         }
       }
@@ -268,15 +269,9 @@ public final class ShardRecovery {
     }
     if (!secondaryWrites.isEmpty()) {
       AppliedState view = state.view();
-      var _ =
-          state
-              .state()
-              .apply(
-                  new LogEntry(
-                      view.appliedTerm(),
-                      view.appliedIndex() + 1,
-                      new CommandBatch(view.clockMillis(), secondaryWrites)));
+      CommandBatch batch = new CommandBatch(view.clockMillis(), secondaryWrites);
+      state.target().apply(new LogEntry(view.appliedTerm(), view.appliedIndex() + 1, batch));
     }
-    return state.state().image();
+    return state.machine().image();
   }
 }

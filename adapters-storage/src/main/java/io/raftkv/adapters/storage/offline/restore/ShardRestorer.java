@@ -1,25 +1,24 @@
 package io.raftkv.adapters.storage.offline.restore;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.member.InitialMembersFile;
 import io.raftkv.adapters.storage.offline.Progress;
 import io.raftkv.adapters.storage.offline.SnapshotSummary;
-import io.raftkv.adapters.storage.recovery.DataFolderNames;
-import io.raftkv.adapters.storage.snapshot.MalformedSnapshotException;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
 import io.raftkv.adapters.storage.snapshot.SnapshotReader;
-import io.raftkv.application.port.UnreadableBytesException;
+import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.lease.Lease;
 import io.raftkv.domain.ownership.SnapshotShards;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardEntry;
+import io.raftkv.domain.shard.ShardMap;
 import io.raftkv.domain.snapshot.MergedState;
 import io.raftkv.domain.snapshot.StateMetadata;
 import java.io.BufferedInputStream;
-import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -27,6 +26,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,34 +80,24 @@ public final class ShardRestorer {
       @Nullable NewCluster cluster,
       Progress progress)
       throws IOException {
-    try (Closeable lock =
-        NioFolder.at(dataFolder.resolve(DataFolderNames.LOG)).tryLock(DataFolderNames.LOCK)) {
-      if (lock == null) {
-        return Restorer.inUse(dataFolder.toString());
-      }
-      String rejectionReason = Restorer.rejectionReason(dataFolder);
-      if (rejectionReason != null) {
-        return new Restorer.Result.Refused(rejectionReason);
-      }
-      Path shards = dataFolder.resolve(DataFolderNames.SHARDS);
-      WorkFolder.remove(shards); // an interrupted restore has left them
-      WorkFolder work = WorkFolder.at(dataFolder.resolve(DataFolderNames.RESTORING));
-      Restorer.Result result =
-          read(
-              progress.counting(in),
-              from,
-              keys,
-              new SortedBackup(
-                  work,
-                  (shard, map) ->
-                      cluster == null || cluster.nodesOf(shard, map).containsKey(cluster.nodeId())),
-              read ->
-                  cluster == null || read.backup.layout().map().live().isEmpty()
-                      ? read.plain(dataFolder)
-                      : read.node(dataFolder, cluster));
-      work.close(); // after an error it stays, and marks the restore as unfinished
-      return result;
-    }
+    BiPredicate<Shard, ShardMap> isOwn =
+        (shard, map) ->
+            cluster == null || cluster.nodesOf(shard, map).containsKey(cluster.nodeId());
+    Use use =
+        read ->
+            cluster == null || read.backup.layout().map().live().isEmpty()
+                ? read.plain(dataFolder)
+                : read.node(dataFolder, cluster);
+    return Restorer.into(
+        dataFolder,
+        keys,
+        _ -> {
+          WorkFolder work = WorkFolder.at(dataFolder.resolve(DataDirectory.RESTORING));
+          Restorer.Result result =
+              read(progress.counting(in), from, keys, new SortedBackup(work, isOwn), use);
+          work.close(); // after an error it stays, and marks the restore as unfinished
+          return result;
+        });
   }
 
   /**
@@ -116,7 +106,7 @@ public final class ShardRestorer {
   public static Restorer.Result onTrial(
       InputStream in, String from, Path folder, DataKeys keys, Trial trial, Progress progress)
       throws IOException {
-    try (WorkFolder work = WorkFolder.at(folder.resolve(DataFolderNames.RESTORING))) {
+    try (WorkFolder work = WorkFolder.at(folder.resolve(DataDirectory.RESTORING))) {
       return read(
           progress.counting(in),
           from,
@@ -137,10 +127,8 @@ public final class ShardRestorer {
       return backup.layout().ownedRanges().isAll()
           ? use.of(new ShardRestorer(backup, header, keys))
           : new Restorer.Result.Refused(partial(from));
-    } catch (UnreadableBytesException e) {
-      return Restorer.unreadable(from, e);
-    } catch (MalformedSnapshotException e) {
-      return Restorer.malformed(from, e);
+    } catch (MalformedBytesException e) {
+      return Restorer.refused(from, e);
     } catch (UncheckedIOException e) {
       throw Objects.requireNonNull(e.getCause());
     }
@@ -161,10 +149,8 @@ public final class ShardRestorer {
     for (Shard shard : layout.map().all()) {
       List<SpooledKeys> files = backup.groups().get(shard.id());
       if (files != null) {
-        Path folder = dataFolder.resolve(DataFolderNames.SHARDS).resolve(Long.toString(shard.id()));
-        NioFolder created = NioFolder.at(folder);
+        Path folder = DataDirectory.shard(dataFolder, shard.id());
         InitialMembersFile.write(folder, cluster.nodesOf(shard, layout.map()));
-        created.sync();
         keys += write(folder, ofShard(metadata, files.getFirst()), files).keys();
         own.add(shard.id());
       }
@@ -214,11 +200,11 @@ public final class ShardRestorer {
   private SnapshotSummary write(Path dataFolder, StateMetadata metadata, List<SpooledKeys> keys)
       throws IOException {
     SnapshotFolder snapshots =
-        new SnapshotFolder(NioFolder.at(dataFolder.resolve(DataFolderNames.SNAPSHOTS), dataKeys));
-    snapshots.removeUnfinished();
+        new SnapshotFolder(NioFolder.at(dataFolder.resolve(DataDirectory.SNAPSHOTS), dataKeys));
     MergedState state = new MergedState(metadata, keys);
-    var _ = snapshots.write(state, header.createdAtMillis());
-    return SnapshotSummary.of(new SnapshotHeader(state.view(), header.createdAtMillis()));
+    SnapshotHeader own = new SnapshotHeader(state.view(), header.createdAtMillis());
+    var _ = snapshots.writeSeed(state, own, List.of(), () -> {});
+    return SnapshotSummary.of(own);
   }
 
   private Restorer.Result result(List<Long> own, long keys) {

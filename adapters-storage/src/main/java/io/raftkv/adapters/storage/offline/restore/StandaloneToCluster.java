@@ -1,24 +1,22 @@
 package io.raftkv.adapters.storage.offline.restore;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.directory.DataDirectory;
+import io.raftkv.adapters.storage.directory.Purpose;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.offline.Progress;
 import io.raftkv.adapters.storage.offline.folder.OfflineFolder;
 import io.raftkv.adapters.storage.offline.folder.ReadOnlyFolder;
-import io.raftkv.adapters.storage.offline.inspect.IncompleteFolder;
-import io.raftkv.adapters.storage.recovery.DataFolderNames;
 import io.raftkv.adapters.storage.recovery.Recovery;
 import io.raftkv.adapters.storage.segment.SegmentFile;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.key.UnreadableValueException;
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -36,13 +34,7 @@ public final class StandaloneToCluster {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
-  private final Path dataFolder;
-  private final Progress progress;
-
-  private StandaloneToCluster(Path dataFolder, Progress progress) {
-    this.dataFolder = dataFolder;
-    this.progress = progress;
-  }
+  private StandaloneToCluster() {}
 
   public sealed interface Result {
     /** The migration was refused, and nothing was changed. The reason says why, and what to do. */
@@ -65,41 +57,26 @@ public final class StandaloneToCluster {
    * @throws IOException if a file cannot be read, or if the disk fails or is full
    */
   public static Result of(Path dataFolder, DataKeys keys, Progress progress) throws IOException {
-    String rejectionReason = OfflineFolder.rejectionReason(dataFolder);
-    if (rejectionReason == null) {
-      rejectionReason = IncompleteFolder.rejectionReason(dataFolder, false);
-    }
-    if (rejectionReason != null) {
-      return new Result.Refused(rejectionReason);
-    }
-    if (Files.exists(dataFolder.resolve(DataFolderNames.MEMBER))) {
-      return new Result.Refused(
-          dataFolder
-              + " belongs to a node of a cluster already: start it with raft.enabled, and without"
-              + " raft.bootstrap or with it");
-    }
-    NioFolder log = NioFolder.at(dataFolder.resolve(DataFolderNames.LOG), keys);
-    NioFolder snapshots = NioFolder.at(dataFolder.resolve(DataFolderNames.SNAPSHOTS), keys);
-    try (Closeable lock = log.tryLock(DataFolderNames.LOCK);
-        SeedState state = new SeedState(keys)) {
-      return lock == null
-          ? new Result.Refused(
-              dataFolder + " is in use by a running server; stop that first: kill -TERM, and wait")
-          : new StandaloneToCluster(dataFolder, progress).run(log, snapshots, state);
+    try (SeedState state = new SeedState(keys)) {
+      return OfflineFolder.change(
+          dataFolder,
+          Purpose.MIGRATE,
+          keys,
+          Result.Refused::new,
+          folder -> run(folder, state, progress));
     } catch (UnreadableValueException e) {
       return new Result.Refused(
           e.getMessage()
               + "; nothing was changed: overwrite or delete the keys that raftkv verify names, or restore a backup");
-    } catch (UnreadableBytesException e) {
-      return new Result.Refused(String.valueOf(e.getMessage()));
     }
   }
 
-  private Result run(Folder log, Folder snapshotFiles, SeedState state)
+  private static Result run(OfflineFolder folder, SeedState state, Progress progress)
       throws IOException, UnreadableBytesException {
 
-    Folder logRead = new ReadOnlyFolder(log, true, progress);
-    SnapshotFolder read = new SnapshotFolder(new ReadOnlyFolder(snapshotFiles, true, progress));
+    Folder logRead = new ReadOnlyFolder(folder.log(), true, progress);
+    SnapshotFolder read =
+        new SnapshotFolder(new ReadOnlyFolder(folder.snapshots(), true, progress));
     progress.expect(bytes(logRead, read));
     Recovery.Result recovered = new Recovery(logRead, read, state.target()).run();
     return switch (recovered) {
@@ -107,10 +84,10 @@ public final class StandaloneToCluster {
       case Recovery.Result.Recovered found ->
           found.lastIndex() == 0
               ? new Result.Refused(
-                  dataFolder
+                  folder.found().path()
                       + " holds no data: nothing is to be migrated; start the first node of a"
                       + " cluster with another, empty folder")
-              : finish(log, new SnapshotFolder(snapshotFiles), state, found);
+              : finish(folder, state, found);
     };
   }
 
@@ -126,10 +103,10 @@ public final class StandaloneToCluster {
     return bytes;
   }
 
-  private Result finish(
-      Folder log, SnapshotFolder snapshots, SeedState state, Recovery.Result.Recovered found)
-      throws IOException {
+  private static Result finish(
+      OfflineFolder folder, SeedState state, Recovery.Result.Recovered found) throws IOException {
     state.readValues();
+    SnapshotFolder snapshots = new SnapshotFolder(folder.snapshots());
     for (SnapshotFolder.Stored bad : found.badSnapshots()) {
       snapshots.setAside(bad);
     }
@@ -138,24 +115,22 @@ public final class StandaloneToCluster {
     if (found.snapshotIndex() == found.lastIndex()) {
       newest = snapshots.newestFirst().getFirst(); // the recovery has just verified it
     } else {
-      newest = state.write(snapshots, snapshots::write); // the store keeps its identity
+      newest = state.write(snapshots, false, () -> {});
     }
-    boolean isLogThere = !log.list().stream().allMatch(DataFolderNames.LOCK::equals);
-    return new Result.Ready(
-        state.view(), snapshots.describe(newest), found.replayed(), isLogThere ? moveLog() : null);
+    String aside = folder.found().hasStandaloneLog() ? moveLog(folder.found().path()) : null;
+    return new Result.Ready(state.view(), snapshots.describe(newest), found.replayed(), aside);
   }
 
   /**
    * Moves the log's folder aside in one step, with the lock. A starting server makes a new folder.
    */
-  private String moveLog() throws IOException {
-    String name = DataFolderNames.LOG + ".migrated-" + TIME.format(Instant.now());
+  private static String moveLog(Path dataFolder) throws IOException {
+    String name = DataDirectory.LOG + ".migrated-" + TIME.format(Instant.now());
     Path aside = dataFolder.resolve(name);
     for (int more = 2; Files.exists(aside); more++) {
       aside = dataFolder.resolve(name + "-" + more);
     }
-    Files.move(dataFolder.resolve(DataFolderNames.LOG), aside, StandardCopyOption.ATOMIC_MOVE);
-    NioFolder.sync(dataFolder);
+    NioFolder.move(dataFolder.resolve(DataDirectory.LOG), aside);
     return aside.toString();
   }
 }

@@ -1,8 +1,8 @@
 package io.raftkv.adapters.storage.offline.restore;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.adapters.storage.disk.NioFolder;
-import io.raftkv.adapters.storage.recovery.DataFolderNames;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotReader;
 import io.raftkv.application.port.MalformedBytesException;
@@ -44,7 +44,7 @@ public final class StoredShards {
   public static ShardMap shardMap(Path dataFolder, DataKeys keys, OfflineMember member)
       throws IOException {
     StateMachine machine = new StateMachine(new Retention(0, 0), ChangeListener.NONE);
-    Path path = dataFolder.resolve(DataFolderNames.SNAPSHOTS);
+    Path path = dataFolder.resolve(DataDirectory.SNAPSHOTS);
     SnapshotFolder folder = new SnapshotFolder(NioFolder.existing(path, keys));
     List<SnapshotFolder.Stored> stored = Files.isDirectory(path) ? folder.newestFirst() : List.of();
     try {

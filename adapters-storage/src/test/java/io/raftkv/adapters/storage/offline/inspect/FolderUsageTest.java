@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.adapters.storage.directory.DataDirectory;
+import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.offline.restore.Restorer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,7 +22,7 @@ final class FolderUsageTest {
       Files.createDirectories(data.resolve(file + "/..").normalize());
       Files.createFile(data.resolve(file));
     }
-    return FolderUsage.of(data, data.resolve("raft"));
+    return FolderUsage.of(DataDirectory.read(data), data.resolve("raft"));
   }
 
   @Test
@@ -43,11 +45,11 @@ final class FolderUsageTest {
   @Test
   void missingFolderCanBeMarkedAndStillRestoredInto() throws IOException {
     Path data = folder.resolve("a/b");
-    assertTrue(FolderUsage.of(data, folder).roomBytes() > 0);
+    assertTrue(FolderUsage.of(DataDirectory.read(data), folder).roomBytes() > 0);
     assertFalse(Files.exists(data));
-    FolderUsage.markValuesOnDisk(data);
-    FolderUsage.markValuesOnDisk(data);
-    assertTrue(FolderUsage.of(data, folder).hadValuesOnDisk());
+    NioFolder.mark(data.resolve("values-on-disk"));
+    NioFolder.mark(data.resolve("values-on-disk"));
+    assertTrue(FolderUsage.of(DataDirectory.read(data), folder).hadValuesOnDisk());
     assertNull(Restorer.rejectionReason(data));
   }
 }

@@ -7,10 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.directory.Purpose;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
+import io.raftkv.adapters.storage.offline.OfflineData;
 import io.raftkv.adapters.storage.offline.Progress;
-import io.raftkv.adapters.storage.offline.folder.OfflineFolder;
 import io.raftkv.adapters.storage.offline.folder.ReadOnlyFolder;
 import io.raftkv.adapters.storage.wal.SampleLog;
 import io.raftkv.application.port.UnreadableBytesException;
@@ -299,19 +300,9 @@ final class VerifierTest {
   void verificationAndServersExcludeEachOther() throws IOException {
     try (Closeable lock = disk.folder("wal").tryLock("LOCK")) {
       assertTrue(lock != null);
-      OfflineFolder.Result result =
-          OfflineFolder.open("data", reading("wal"), reading("snapshots"));
-      OfflineFolder.Result.Unusable unusable =
-          assertInstanceOf(OfflineFolder.Result.Unusable.class, result);
-      assertTrue(unusable.reason().startsWith("data is in use by a running server; "));
+      assertTrue(tryLockWhileVerifying().startsWith("data is in use by a running server; "));
     }
-    OfflineFolder.Result.Opened opened =
-        assertInstanceOf(
-            OfflineFolder.Result.Opened.class,
-            OfflineFolder.open("data", reading("wal"), reading("snapshots")));
-    try (OfflineFolder _ = opened.folder()) {
-      assertTrue(disk.folder("wal").tryLock("LOCK") == null);
-    }
+    assertEquals("null", tryLockWhileVerifying());
     assertTrue(disk.folder("wal").tryLock("LOCK") != null);
   }
 
@@ -370,5 +361,14 @@ final class VerifierTest {
                 Verifier.Result.Verified.class, Verifier.of(folder, DataKeys.none(), Progress.NONE))
             .report();
     assertFalse(report.isSound());
+  }
+
+  private String tryLockWhileVerifying() throws IOException {
+    return OfflineData.locked(
+        reading("wal"),
+        reading("snapshots"),
+        Purpose.VERIFY_MEMBER,
+        reason -> reason,
+        _ -> String.valueOf(disk.folder("wal").tryLock("LOCK")));
   }
 }

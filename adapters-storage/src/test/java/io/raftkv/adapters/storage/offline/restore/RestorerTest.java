@@ -9,7 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.directory.Purpose;
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
+import io.raftkv.adapters.storage.offline.OfflineData;
 import io.raftkv.adapters.storage.offline.Progress;
 import io.raftkv.adapters.storage.wal.SampleLog;
 import io.raftkv.domain.hash.AppliedState;
@@ -61,8 +63,12 @@ final class RestorerTest {
   }
 
   private Restorer.Result restore(SimulatedDisk disk) throws IOException {
-    return Restorer.into(
-        "data", disk.folder("wal"), disk.folder("snapshots"), "backup", source(snapshot), true);
+    return OfflineData.locked(
+        disk.folder("wal"),
+        disk.folder("snapshots"),
+        Purpose.RESTORE,
+        Restorer.Result.Refused::new,
+        locked -> Restorer.adopt(locked, "backup", source(snapshot), true));
   }
 
   @Test
@@ -260,5 +266,16 @@ final class RestorerTest {
           assertInstanceOf(Restorer.Result.Refused.class, restore(disk));
       assertTrue(refused.reason().startsWith("data is in use by "), refused.reason());
     }
+  }
+
+  @Test
+  void theShardsOfAnInterruptedRestoreDoNotOutlastAnother() throws IOException {
+    Path file = Files.write(folder.resolve("backup.rkv"), snapshot);
+    Path shard = Files.createDirectories(folder.resolve("data/shards/1"));
+    Files.createDirectory(folder.resolve("data/restoring"));
+    assertInstanceOf(
+        Restorer.Result.Restored.class,
+        Restorer.of(file, folder.resolve("data"), DataKeys.none(), Progress.NONE));
+    assertFalse(Files.exists(shard));
   }
 }

@@ -116,7 +116,7 @@ public final class RestoreCommand implements Callable<Integer> {
     NewCluster cluster = nodes.cluster();
     String rejectionReason = folder == null ? null : Restorer.rejectionReason(folder);
     if (rejectionReason != null) {
-      throw new ToolException(ToolException.FAILED, rejectionReason);
+      throw ToolException.failed(rejectionReason);
     }
     try (Backup backup = open(dryRun ? null : folder, cluster != null)) {
       if (folder == null || dryRun) {
@@ -137,12 +137,7 @@ public final class RestoreCommand implements Callable<Integer> {
       if (dryRun) {
         throw e;
       }
-      throw new ToolException(
-          ToolException.FAILED,
-          folder
-              + " was not restored: "
-              + IoErrors.describe(e)
-              + "; mend that and run restore again");
+      throw ToolException.unfinished(folder + " was not restored", e, "restore again");
     }
     return 0;
   }
@@ -165,8 +160,7 @@ public final class RestoreCommand implements Callable<Integer> {
     Replay replay = moment.find(continuous.points(), tools);
     Instant time = Instant.ofEpochMilli(replay.millis());
     if (isForCluster && time.plus(QUIET).isAfter(Instant.now()) && replay.endsWithNewestFile()) {
-      throw new ToolException(
-          ToolException.FAILED,
+      throw ToolException.failed(
           "the continuous backup may still grow at "
               + time
               + ", so the nodes could get different states; choose an earlier time, or stop the store and wait "
@@ -205,7 +199,7 @@ public final class RestoreCommand implements Callable<Integer> {
       contents = BackupReading.of(backup, progress, (_, _, _, _) -> {}, "restore another one");
     }
     if (!contents.layout().ownedRanges().isAll()) {
-      throw new ToolException(ToolException.FAILED, ShardRestorer.partial(backup.name()));
+      throw ToolException.failed(ShardRestorer.partial(backup.name()));
     }
     SnapshotSummary summary = contents.summary();
     tools.print(
@@ -246,8 +240,7 @@ public final class RestoreCommand implements Callable<Integer> {
       }
     }
     switch (result) {
-      case Restorer.Result.Refused(String reason) ->
-          throw new ToolException(ToolException.FAILED, reason);
+      case Restorer.Result.Refused(String reason) -> throw ToolException.failed(reason);
       case Restorer.Result.FromShards restored -> {
         printMoment(backup, restored.summary());
         tools.print(lines(restored, folder, cluster));

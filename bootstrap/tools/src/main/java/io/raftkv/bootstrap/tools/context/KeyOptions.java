@@ -2,8 +2,8 @@ package io.raftkv.bootstrap.tools.context;
 
 import io.raftkv.adapters.keys.KeySources;
 import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.directory.MemberFolder;
 import io.raftkv.adapters.storage.keyring.StoredKeys;
-import io.raftkv.adapters.storage.offline.restore.MemberFolder;
 import io.raftkv.application.port.MasterKeys;
 import io.raftkv.application.port.UnreadableBytesException;
 import java.io.IOException;
@@ -53,7 +53,7 @@ public final class KeyOptions {
     try {
       return StoredKeys.of(MemberFolder.dataIn(dataDir), masters());
     } catch (UnreadableBytesException e) {
-      throw new ToolException(ToolException.FAILED, String.valueOf(e.getMessage()));
+      throw ToolException.failed(String.valueOf(e.getMessage()));
     }
   }
 
@@ -62,7 +62,7 @@ public final class KeyOptions {
     try {
       return StoredKeys.forFile(file, masters());
     } catch (UnreadableBytesException e) {
-      throw new ToolException(ToolException.FAILED, String.valueOf(e.getMessage()));
+      throw ToolException.failed(String.valueOf(e.getMessage()));
     }
   }
 }

@@ -33,6 +33,15 @@ public final class ToolException extends RuntimeException {
         FAILED, why.contains("Broken pipe") ? "" : "the output cannot be written: " + why);
   }
 
+  public static ToolException failed(String text) {
+    return new ToolException(FAILED, text);
+  }
+
+  /** Returns the exception of a tool that has not finished a folder, and can be run again. */
+  public static ToolException unfinished(String what, IOException error, String again) {
+    return failed(what + ": " + IoErrors.describe(error) + "; mend that and run " + again);
+  }
+
   /** Returns the exception for a heap that is too small for the data. */
   public static ToolException ofMemory(OutOfMemoryError error) {
     return new ToolException(

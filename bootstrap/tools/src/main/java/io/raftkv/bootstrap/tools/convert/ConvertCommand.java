@@ -1,8 +1,10 @@
 package io.raftkv.bootstrap.tools.convert;
 
+import static io.raftkv.bootstrap.tools.context.ToolException.failed;
+
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftkv.adapters.storage.directory.EtcdFiles;
 import io.raftkv.adapters.storage.offline.restore.Conversion;
-import io.raftkv.adapters.storage.offline.restore.EtcdFiles;
 import io.raftkv.bolt.DamagedFileException;
 import io.raftkv.bolt.EtcdDatabase;
 import io.raftkv.bootstrap.config.MemberList;
@@ -224,10 +226,6 @@ public final class ConvertCommand implements Callable<Integer> {
           "--token-secret-file must have " + SECRET_BYTES + " to " + SECRET_BYTES_MAX + " bytes");
     }
     return new AuthEnabled(Base64.getUrlEncoder().withoutPadding().encodeToString(secret));
-  }
-
-  private static ToolException failed(String text) {
-    return new ToolException(ToolException.FAILED, text);
   }
 
   private static ToolException usage(String text) {

@@ -2,7 +2,7 @@ package io.raftkv.bootstrap.tools.convert;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.raftkv.adapters.storage.offline.restore.EtcdFiles;
+import io.raftkv.adapters.storage.directory.EtcdFiles;
 import io.raftkv.bolt.DamagedFileException;
 import io.raftkv.bootstrap.tools.context.ToolException;
 import io.raftkv.protocol.etcd.WalEntry;

@@ -1,9 +1,9 @@
 package io.raftkv.bootstrap.tools.convert;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftkv.adapters.storage.directory.EtcdFiles;
+import io.raftkv.adapters.storage.directory.MemberFolder;
 import io.raftkv.adapters.storage.offline.restore.Conversion;
-import io.raftkv.adapters.storage.offline.restore.EtcdFiles;
-import io.raftkv.adapters.storage.offline.restore.MemberFolder;
 import io.raftkv.application.port.MasterKeys;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.log.OfflineMember;

@@ -1,6 +1,6 @@
 package io.raftkv.bootstrap.tools.convert;
 
-import io.raftkv.adapters.storage.offline.restore.EtcdFiles;
+import io.raftkv.adapters.storage.directory.EtcdFiles;
 import io.raftkv.bolt.DamagedFileException;
 import io.raftkv.bolt.EtcdDatabase;
 import io.raftkv.bootstrap.tools.context.ToolException;

@@ -1,10 +1,10 @@
 package io.raftkv.bootstrap.tools.dump;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.directory.MemberFolder;
 import io.raftkv.adapters.storage.offline.Progress;
 import io.raftkv.adapters.storage.offline.inspect.Dump;
 import io.raftkv.adapters.storage.offline.inspect.DumpSink;
-import io.raftkv.adapters.storage.offline.restore.MemberFolder;
 import io.raftkv.adapters.storage.offline.restore.StoredShards;
 import io.raftkv.bootstrap.tools.context.KeyOptions;
 import io.raftkv.bootstrap.tools.context.TerminalProgress;
@@ -111,8 +111,7 @@ public final class DumpCommand implements Callable<Integer> {
         && Files.exists(file)
         && Files.readAttributes(file, BasicFileAttributes.class).isOther()) {
       // A dump opens its file several times, and each opening of a pipe waits for a new writer.
-      throw new ToolException(
-          ToolException.FAILED, file + " is a pipe or a device; save it to a file, and dump that");
+      throw ToolException.failed(file + " is a pipe or a device; save it to a file, and dump that");
     }
     DataKeys keys = file == null ? key.ofFolder(dataDir()).keys() : key.ofFile(file);
     Dump.Result result;
@@ -142,11 +141,9 @@ public final class DumpCommand implements Callable<Integer> {
         yield 0;
       }
       case Dump.Result.Damaged(String reason) ->
-          throw new ToolException(
-              ToolException.FAILED,
+          throw ToolException.failed(
               reason + "; everything before it was printed: see raftkv verify");
-      case Dump.Result.Unusable(String reason) ->
-          throw new ToolException(ToolException.FAILED, reason);
+      case Dump.Result.Unusable(String reason) -> throw ToolException.failed(reason);
     };
   }
 

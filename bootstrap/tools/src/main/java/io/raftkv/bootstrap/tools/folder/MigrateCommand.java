@@ -1,7 +1,7 @@
 package io.raftkv.bootstrap.tools.folder;
 
-import io.raftkv.adapters.storage.offline.IoErrors;
-import io.raftkv.adapters.storage.offline.restore.MemberFolder;
+import io.raftkv.adapters.storage.directory.DataDirectory;
+import io.raftkv.adapters.storage.directory.MemberFolder;
 import io.raftkv.adapters.storage.offline.restore.StandaloneToCluster;
 import io.raftkv.bootstrap.tools.context.KeyOptions;
 import io.raftkv.bootstrap.tools.context.TerminalProgress;
@@ -59,23 +59,16 @@ public final class MigrateCommand implements Callable<Integer> {
           StandaloneToCluster.of(
               MemberFolder.dataIn(dataDir), key.ofFolder(dataDir).keys(), progress);
     } catch (IOException e) {
-      throw new ToolException(
-          ToolException.FAILED,
-          dataDir
-              + " was not migrated: "
-              + IoErrors.describe(e)
-              + "; mend that and run migrate again. Until migrate has succeeded, a standalone"
+      throw ToolException.unfinished(
+          dataDir + " was not migrated",
+          e,
+          "migrate again. Until migrate has succeeded, a standalone"
               + " server can still start with the folder");
     }
     return switch (result) {
-      case StandaloneToCluster.Result.Refused(String reason) ->
-          throw new ToolException(ToolException.FAILED, reason);
-      case StandaloneToCluster.Result.Ready(
-              AppliedState state,
-              String snapshot,
-              _,
-              String logAside) -> {
-        tools.print(text(state, snapshot, logAside));
+      case StandaloneToCluster.Result.Refused(String reason) -> throw ToolException.failed(reason);
+      case StandaloneToCluster.Result.Ready ready -> {
+        tools.print(text(ready.state(), ready.snapshot(), ready.logAside()));
         yield 0;
       }
     };
@@ -97,7 +90,7 @@ public final class MigrateCommand implements Callable<Integer> {
       lines.add("The log was moved to " + logAside);
       lines.add(
           "To undo this, as long as no node of a cluster has started with the folder: remove "
-              + dataDir.resolve("wal")
+              + dataDir.resolve(DataDirectory.LOG)
               + " and rename "
               + logAside
               + " to that name");

@@ -3,15 +3,13 @@ package io.raftkv.bootstrap.tools.folder;
 import io.raftkv.adapters.raft.OfflineRaftMember;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.codec.StorageBatchCodec;
+import io.raftkv.adapters.storage.directory.DataDirectory;
+import io.raftkv.adapters.storage.directory.MemberFolder;
 import io.raftkv.adapters.storage.member.MemberSnapshots;
-import io.raftkv.adapters.storage.offline.restore.MemberFolder;
-import io.raftkv.application.port.log.OfflineMember;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,8 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param raft the folder of the Raft log
  * @param keys the keys of the node's files
  */
-record NodeFolders(long shard, Path data, Path raft, DataKeys keys) {
-  private static final String SHARDS = "shards";
+public record NodeFolders(long shard, Path data, Path raft, DataKeys keys) {
 
   /**
    * Returns the first group's folders in a data folder of kvstore or bin/etcd.
@@ -37,29 +34,15 @@ record NodeFolders(long shard, Path data, Path raft, DataKeys keys) {
 
   /** Returns the folders of all shards beside this first group, in the order of their numbers. */
   List<NodeFolders> shards() throws IOException {
-    Path shards = data.resolve(SHARDS);
-    List<NodeFolders> found = new ArrayList<>();
-    if (Files.isDirectory(shards)) {
-
-      try (Stream<Path> folders = Files.list(shards)) {
-        folders
-            .map(folder -> String.valueOf(folder.getFileName()))
-            .filter(id -> id.matches("[1-9][0-9]{0,17}"))
-            .sorted((one, other) -> Long.compare(Long.parseLong(one), Long.parseLong(other)))
-            .forEach(
-                id ->
-                    found.add(
-                        new NodeFolders(
-                            Long.parseLong(id),
-                            shards.resolve(id),
-                            raft.resolve(SHARDS).resolve(id),
-                            keys)));
-      }
-    }
-    return found;
+    return DataDirectory.shardsIn(data, "").stream()
+        .map(
+            id ->
+                new NodeFolders(
+                    id, DataDirectory.shard(data, id), DataDirectory.shard(raft, id), keys))
+        .toList();
   }
 
-  OfflineMember member() {
+  public OfflineRaftMember member() {
     return new OfflineRaftMember(
         MemberSnapshots.memberFile(data), raft, new StorageBatchCodec(), keys);
   }

@@ -1,6 +1,5 @@
 package io.raftkv.bootstrap.tools.folder;
 
-import io.raftkv.adapters.storage.offline.IoErrors;
 import io.raftkv.adapters.storage.offline.restore.QuorumRecovery;
 import io.raftkv.adapters.storage.offline.restore.ShardRecovery;
 import io.raftkv.application.port.log.OfflineMember;
@@ -129,7 +128,7 @@ public final class RecoverCommand implements Callable<Integer> {
 
   private void toBackup(Path file) throws IOException {
     if (Files.exists(file)) {
-      throw new ToolException(ToolException.FAILED, file + " exists; name a new file");
+      throw ToolException.failed(file + " exists; name a new file");
     }
     ShardRecovery recovery = new ShardRecovery();
     for (int i = 0; i < dataDirs.size(); i++) {
@@ -140,7 +139,7 @@ public final class RecoverCommand implements Callable<Integer> {
         String rejectionReason =
             recovery.add(group.shard(), group.data(), group.keys(), group.member());
         if (rejectionReason != null) {
-          throw new ToolException(ToolException.FAILED, rejectionReason);
+          throw ToolException.failed(rejectionReason);
         }
       }
     }
@@ -148,8 +147,7 @@ public final class RecoverCommand implements Callable<Integer> {
     List<ShardRecovery.Gap> gaps = recovery.gaps();
     tools.print(gaps.stream().map(RecoverCommand::missing).toList());
     if (!gaps.isEmpty() && !acceptsMissing) {
-      throw new ToolException(
-          ToolException.FAILED,
+      throw ToolException.failed(
           "keys are missing, and nothing was written; add the folder of a node that had them, restore an earlier backup, or give them up with --accept-missing");
     }
     print(
@@ -177,17 +175,11 @@ public final class RecoverCommand implements Callable<Integer> {
     try (TerminalProgress progress = tools.progress("Recovering")) {
       return switch (QuorumRecovery.of(
           group.data(), group.keys(), group.member(), dryRun, progress)) {
-        case QuorumRecovery.Result.Refused(String reason) ->
-            throw new ToolException(ToolException.FAILED, reason);
+        case QuorumRecovery.Result.Refused(String reason) -> throw ToolException.failed(reason);
         case QuorumRecovery.Result.Recovered recovered -> recovered;
       };
     } catch (IOException e) {
-      throw new ToolException(
-          ToolException.FAILED,
-          group.data()
-              + " was not recovered: "
-              + IoErrors.describe(e)
-              + "; mend that and run recover again");
+      throw ToolException.unfinished(group.data() + " was not recovered", e, "recover again");
     }
   }
 

@@ -1,7 +1,9 @@
 package io.raftkv.bootstrap.tools.folder;
 
+import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.adapters.storage.keyring.StoredKeys;
 import io.raftkv.adapters.storage.member.InitialMembersFile;
+import io.raftkv.adapters.storage.offline.IoErrors;
 import io.raftkv.adapters.storage.offline.inspect.FolderReport;
 import io.raftkv.adapters.storage.offline.inspect.MemberReport;
 import io.raftkv.adapters.storage.offline.inspect.MemberVerifier;
@@ -77,10 +79,12 @@ public final class VerifyCommand implements Callable<Integer> {
     }
     NodeFolders first = NodeFolders.of(dataDir, raftDir, stored.keys());
     List<ToolException> errors = new ArrayList<>(verify(first));
+    String damage = DataDirectory.read(first.data(), first.raft(), IoErrors::describe).damage();
+    if (damage != null) {
+      errors.add(ToolException.failed(damage));
+    }
     for (String error : stored.defects()) {
-      errors.add(
-          new ToolException(
-              ToolException.FAILED, error + "; a start writes it again from the other file"));
+      errors.add(ToolException.failed(error + "; a start writes it again from the other file"));
     }
     for (NodeFolders shard : first.shards()) {
       errors.addAll(verify(shard));
@@ -107,12 +111,11 @@ public final class VerifyCommand implements Callable<Integer> {
               group.data()
                   + " is damaged: member.properties is missing; a started node gets this shard from the others";
           tools.print(group.title(List.of(Quoted.line(damage))));
-          yield List.of(new ToolException(ToolException.FAILED, damage));
+          yield List.of(ToolException.failed(damage));
         }
         yield List.of();
       }
-      case MemberVerifier.Result.Unusable(String reason) ->
-          List.of(new ToolException(ToolException.FAILED, reason));
+      case MemberVerifier.Result.Unusable(String reason) -> List.of(ToolException.failed(reason));
       case MemberVerifier.Result.Verified(MemberReport report) -> {
         if (group.shard() == 0 && report.damage().isEmpty()) {
           tools.print(absentShards(group, report.identity().nodeId()));
@@ -124,8 +127,7 @@ public final class VerifyCommand implements Callable<Integer> {
   }
 
   private static ToolException damage(NodeFolders group, MemberReport report) {
-    return new ToolException(
-        ToolException.FAILED,
+    return ToolException.failed(
         group.data()
             + " is damaged: "
             + report.damage().getFirst()
@@ -157,12 +159,11 @@ public final class VerifyCommand implements Callable<Integer> {
       result = Verifier.of(group.data(), group.keys(), progress);
     }
     switch (result) {
-      case Verifier.Result.Unusable(String reason) ->
-          throw new ToolException(ToolException.FAILED, reason);
+      case Verifier.Result.Unusable(String reason) -> throw ToolException.failed(reason);
       case Verifier.Result.Verified(FolderReport report) -> {
         tools.print(group.title(ReportText.of(report)));
         if (!report.isSound()) {
-          throw new ToolException(ToolException.FAILED, damage(report));
+          throw ToolException.failed(damage(report));
         }
       }
     }

@@ -1,10 +1,10 @@
 package io.raftkv.bootstrap.tools.init;
 
+import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.offline.restore.WorkFolder;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
@@ -21,15 +21,15 @@ import java.util.stream.Stream;
 final class PrivateFolder implements AutoCloseable {
   private static final String LOCK = ".init-lock";
   private static final String UNFINISHED = ".init-unfinished";
-  private static final FileAttribute<?> FILE_MODE = mode("rw-------");
-  private static final FileAttribute<?> FOLDER_MODE = mode("rwx------");
+  private static final FileAttribute<?> FILE_MODE =
+      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
   private final Path work;
   private final FileChannel lock;
 
   /** Creates the folder if it is missing, and waits until no other process writes there. */
   PrivateFolder(Path folder) throws IOException {
-    Files.createDirectories(folder, FOLDER_MODE);
+    var _ = NioFolder.at(folder);
     work = folder.resolve(UNFINISHED);
     lock =
         FileChannel.open(
@@ -37,9 +37,7 @@ final class PrivateFolder implements AutoCloseable {
             Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
             FILE_MODE);
     var _ = lock.lock();
-    if (Files.exists(work, LinkOption.NOFOLLOW_LINKS)) {
-      WorkFolder.remove(work);
-    }
+    WorkFolder.remove(work);
   }
 
   /** Returns whether the folder is missing, or holds nothing but what a killed writer has left. */
@@ -63,33 +61,22 @@ final class PrivateFolder implements AutoCloseable {
   }
 
   void addFolder(Path target, Map<String, String> files) throws IOException {
-    Files.createDirectory(work, FOLDER_MODE);
+    NioFolder folder = NioFolder.at(work);
     for (Map.Entry<String, String> file : files.entrySet()) {
       write(work.resolve(file.getKey()), file.getValue());
     }
-    sync(work);
+    folder.sync();
     publish(target);
   }
 
   private void publish(Path target) throws IOException {
-    Path parent = target.toAbsolutePath().resolveSibling("");
-    Files.createDirectories(parent, FOLDER_MODE);
+    NioFolder parent = NioFolder.at(target.resolveSibling(""));
     Files.move(work, target);
-    sync(parent);
+    parent.sync();
   }
 
   private static void write(Path file, String text) throws IOException {
-    sync(Files.writeString(Files.createFile(file, FILE_MODE), text));
-  }
-
-  private static void sync(Path path) throws IOException {
-    try (FileChannel channel = FileChannel.open(path)) {
-      channel.force(true);
-    }
-  }
-
-  private static FileAttribute<?> mode(String permissions) {
-    return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
+    NioFolder.sync(Files.writeString(Files.createFile(file, FILE_MODE), text));
   }
 
   @Override

@@ -1,13 +1,8 @@
-package io.raftkv.adapters.storage.offline.restore;
+package io.raftkv.adapters.storage.directory;
 
-import io.raftkv.adapters.storage.disk.AtomicReplace;
-import io.raftkv.adapters.storage.disk.NioFolder;
-import io.raftkv.adapters.storage.recovery.DataFolderNames;
 import java.io.IOException;
-import java.io.Reader;
+import java.io.StringReader;
 import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Properties;
@@ -24,21 +19,21 @@ import org.jspecify.annotations.Nullable;
  * @param origin tells etcd's cluster from others with the same data; empty in earlier versions
  * @param hasServed whether the node has served, and has marked the files of etcd beside its own
  */
-record ConversionMark(
+public record ConversionMark(
     long index, String fingerprint, Map<String, String> members, String origin, boolean hasServed) {
-  static final ConversionMark BEGUN = new ConversionMark(0, "", Map.of(), "", false);
+  public static final ConversionMark BEGUN = new ConversionMark(0, "", Map.of(), "", false);
 
   private static final String MEMBER = "member.";
 
   /** Returns the mark of a data folder, or null if it has none. */
   static @Nullable ConversionMark of(Path dataFolder) throws IOException {
-    Path file = dataFolder.resolve(DataFolderNames.CONVERSION);
-    if (!Files.exists(file)) {
+    Path file = dataFolder.resolve(DataDirectory.CONVERSION);
+    if (!DataDirectory.has(DataDirectory.namesIn(dataFolder), DataDirectory.CONVERSION)) {
       return null;
     }
-    try (Reader in = Files.newBufferedReader(file)) {
+    try {
       Properties lines = new Properties();
-      lines.load(in);
+      lines.load(new StringReader(MarkerFile.read(file, "")));
       Map<String, String> members = new TreeMap<>();
       for (String name : lines.stringPropertyNames()) {
         if (name.startsWith(MEMBER)) {
@@ -56,12 +51,12 @@ record ConversionMark(
     }
   }
 
-  boolean isComplete() {
+  public boolean isComplete() {
     return index > 0;
   }
 
   /** Replaces the mark of the data folder, atomically and durably. */
-  void write(Path dataFolder) throws IOException {
+  public void write(Path dataFolder) throws IOException {
     Properties lines = new Properties();
     lines.setProperty("index", Long.toString(index));
     lines.setProperty("fingerprint", fingerprint);
@@ -70,10 +65,6 @@ record ConversionMark(
     members.forEach((name, address) -> lines.setProperty(MEMBER + name, address));
     StringWriter text = new StringWriter();
     lines.store(text, "Written by raftkv convert");
-    AtomicReplace.write(
-        NioFolder.at(dataFolder),
-        DataFolderNames.CONVERSION,
-        DataFolderNames.CONVERSION + ".tmp",
-        file -> file.write(StandardCharsets.UTF_8.encode(text.toString()), 0));
+    MarkerFile.write(dataFolder, DataDirectory.CONVERSION, "", text.toString());
   }
 }

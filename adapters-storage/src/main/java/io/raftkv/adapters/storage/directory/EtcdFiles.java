@@ -1,10 +1,11 @@
-package io.raftkv.adapters.storage.offline.restore;
+package io.raftkv.adapters.storage.directory;
 
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** The places of etcd's files in a data folder. */
 public record EtcdFiles(Path dataFolder) {
@@ -44,5 +45,26 @@ public record EtcdFiles(Path dataFolder) {
     try (InputStream in = Files.newInputStream(database())) {
       return UUID.nameUUIDFromBytes(in.readNBytes(HEAD_BYTES)).toString();
     }
+  }
+
+  /** Returns an empty file beside the database. The same database without it was restored later. */
+  public Path superseded() {
+    return database().resolveSibling("superseded-by-raftkv");
+  }
+
+  /** Returns what {@link #member} holds; null if it has no data. */
+  DataDirectory.@Nullable Etcd comparedWith(ConversionMark mark) throws IOException {
+    if (new MemberFolder(dataFolder, null).exists()) {
+      return DataDirectory.Etcd.NESTED_FOLDER;
+    }
+    if (!exist()) {
+      return null;
+    }
+    if (!mark.isComplete() || !mark.fingerprint().equals(fingerprint())) {
+      return DataDirectory.Etcd.UNCONVERTED;
+    }
+    return mark.hasServed() && !Files.exists(superseded())
+        ? DataDirectory.Etcd.RESTORED
+        : DataDirectory.Etcd.CONVERTED;
   }
 }

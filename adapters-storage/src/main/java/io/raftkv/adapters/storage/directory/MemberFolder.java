@@ -1,16 +1,12 @@
-package io.raftkv.adapters.storage.offline.restore;
+package io.raftkv.adapters.storage.directory;
 
 import io.raftkv.adapters.storage.disk.NioFolder;
-import io.raftkv.adapters.storage.recovery.DataFolderNames;
-import io.raftkv.adapters.storage.value.ValueFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +26,6 @@ public record MemberFolder(Path root, @Nullable Path walFolder) {
   /** The folder for etcd's files after a conversion, within each folder that had some. */
   private static final String ORIGINAL = "etcd";
 
-  private static final String RAFT = "raft";
   private static final Pattern OF_ETCD = Pattern.compile("db|[0-9a-f-]+\\.(wal|snap|snap\\.db)");
 
   /** Returns the folder with a node's data: the given one, or the one that bin/etcd made in it. */
@@ -42,7 +37,7 @@ public record MemberFolder(Path root, @Nullable Path walFolder) {
   /** Returns the default folder of the Raft log, in the same way. */
   public static Path raftIn(Path folder) {
     MemberFolder member = new MemberFolder(folder, null);
-    return member.exists() ? member.raft() : folder.resolve(RAFT);
+    return member.exists() ? member.raft() : folder.resolve(DataDirectory.RAFT);
   }
 
   public EtcdFiles etcd() {
@@ -64,47 +59,18 @@ public record MemberFolder(Path root, @Nullable Path walFolder) {
 
   /** Returns the node's raft.raft_dir. */
   public Path raft() {
-    return wal().resolve(RAFT);
+    return wal().resolve(DataDirectory.RAFT);
   }
 
   public boolean exists() {
     return Files.isDirectory(data());
   }
 
-  /** Returns whether the root itself has files of RaftKV, as kvstore and the tools write them. */
-  public boolean hasDataInRoot() throws IOException {
-    return has(
-            root,
-            name ->
-                name.startsWith(DataFolderNames.MEMBER)
-                    || Set.of(
-                            DataFolderNames.CONVERSION,
-                            DataFolderNames.SHARDS,
-                            DataFolderNames.RESTORING)
-                        .contains(name))
-        || has(root.resolve(DataFolderNames.LOG), name -> name.startsWith("wal-"))
-        || has(
-            root.resolve(DataFolderNames.SNAPSHOTS),
-            name -> name.contains(".rkv") || ValueFormat.isValueFile(name))
-        || (!exists() && has(root.resolve(RAFT), _ -> true));
-  }
-
-  private static boolean has(Path folder, Predicate<String> name) throws IOException {
-    return names(folder).stream().anyMatch(name);
-  }
-
-  /** Fails for a folder that is closed to this user, which must not pass for an empty one. */
-  private static List<String> names(Path folder) throws IOException {
-    return Files.notExists(folder) || Files.isRegularFile(folder)
-        ? List.of()
-        : ExistingData.names(folder);
-  }
-
   /** Returns the files with which etcd would start, the oldest log first and the database last. */
   public List<Path> filesOfEtcd() throws IOException {
     Set<Path> files = new LinkedHashSet<>();
     for (Path folder : List.of(wal(), etcd().log(), snap())) {
-      names(folder).stream()
+      DataDirectory.namesIn(folder).stream()
           .filter(OF_ETCD.asMatchPredicate())
           .forEach(name -> files.add(folder.resolve(name).toAbsolutePath().normalize()));
     }
@@ -116,22 +82,14 @@ public record MemberFolder(Path root, @Nullable Path walFolder) {
    * last, since it shows after an interruption that the remaining files are converted.
    */
   public void lockOutEtcd() throws IOException {
-    if (Files.notExists(wal().resolve(GUARD))) {
-      NioFolder log = NioFolder.at(wal());
-      log.create(GUARD).close();
-      log.sync();
-    }
+    NioFolder.mark(wal().resolve(GUARD));
     for (Path file : filesOfEtcd()) {
-      Path aside = file.resolveSibling(ORIGINAL);
-      NioFolder kept = NioFolder.at(aside);
-      Files.move(file, aside.resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
-      kept.sync();
-      NioFolder.sync(file.getParent());
+      NioFolder.move(file, file.resolveSibling(ORIGINAL).resolve(file.getFileName()));
     }
   }
 
   /** Returns whether all files of etcd were moved aside, so that any in their place are newer. */
   public boolean keepsOriginal() {
-    return Files.exists(snap().resolve(ORIGINAL).resolve("db"));
+    return !Files.notExists(snap().resolve(ORIGINAL).resolve("db"));
   }
 }
