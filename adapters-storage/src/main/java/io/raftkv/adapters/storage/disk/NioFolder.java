@@ -58,18 +58,21 @@ public final class NioFolder implements Folder {
 
   /** Works as {@link #at(Path)}, for a folder whose files have these keys. */
   public static NioFolder at(Path path, DataKeys keys) throws IOException {
-    Path missing = path.toAbsolutePath();
-    while (missing != null && !Files.exists(missing)) {
-      missing = missing.getParent();
-    }
+    Path present = nearestExisting(path);
     Files.createDirectories(path, OWNER_ONLY);
     // The name of a new folder must be as durable as the files in it.
     for (Path made = path.toAbsolutePath();
-        made != null && !made.equals(missing);
+        made != null && !made.equals(present);
         made = made.getParent()) {
       sync(made.getParent());
     }
     return new NioFolder(path, keys);
+  }
+
+  /** Returns the absolute path, or the folder above it in which it would be created. */
+  public static Path nearestExisting(Path path) {
+    Path parent = path.toAbsolutePath().getParent();
+    return parent == null || Files.exists(path) ? path.toAbsolutePath() : nearestExisting(parent);
   }
 
   /** Returns the folder at the path, which must exist. Creates nothing. */

@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.doctor;
 
+import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.bootstrap.problem.IoReason;
 import java.io.IOException;
 import java.nio.file.FileStore;
@@ -54,10 +55,7 @@ final class DiskCheck implements Check {
 
   @Override
   public List<Finding> check() {
-    Path there = folder.toAbsolutePath().normalize();
-    while (!Files.exists(there) && there.getParent() != null) {
-      there = there.getParent(); // the folder is created there at a start
-    }
+    Path there = NioFolder.nearestExisting(folder.toAbsolutePath().normalize());
     List<Finding> findings = new ArrayList<>();
     try {
       FileStore store = Files.getFileStore(there);

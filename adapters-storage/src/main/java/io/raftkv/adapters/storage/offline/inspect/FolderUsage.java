@@ -1,9 +1,9 @@
 package io.raftkv.adapters.storage.offline.inspect;
 
 import io.raftkv.adapters.storage.directory.DataDirectory;
+import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.value.ValueFormat;
 import java.io.File;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -38,19 +38,13 @@ public record FolderUsage(boolean isNew, boolean hadValuesOnDisk, long roomBytes
             .distinct()
             .toList();
 
+    // Some network file systems report so much that a sum would overflow.
+    long free = NioFolder.nearestExisting(data).toFile().getUsableSpace();
     return new FolderUsage(
         found.isNew(),
         found.has(DataDirectory.VALUES_ON_DISK)
             || files.stream().map(File::getName).anyMatch(ValueFormat::isValueFile),
-        freeBytes(data) + files.stream().mapToLong(File::length).sum());
-  }
-
-  private static long freeBytes(Path folder) {
-    Path parent = folder.getParent();
-    // Some network file systems report so much that a sum would overflow.
-    return parent == null || Files.exists(folder)
-        ? Math.min(Long.MAX_VALUE / 2, folder.toFile().getUsableSpace())
-        : freeBytes(parent);
+        Math.min(Long.MAX_VALUE / 2, free) + files.stream().mapToLong(File::length).sum());
   }
 
   /** Returns the readable files down to this depth, for estimates. */

@@ -52,19 +52,13 @@ public final class Conversion {
     return found().seedMark().members();
   }
 
-  /**
-   * Fails if the folder has data of RaftKV. A conversion that no server has used may be replaced.
-   */
-  public void requireUnused() throws IOException {
-    var _ = checked(Purpose.CONVERT);
-  }
-
   /** Reads the folder, and fails if a part of it is damaged. */
   public DataDirectory found() throws IOException {
     return checked(Purpose.CONTINUE_CONVERSION);
   }
 
-  private DataDirectory checked(Purpose purpose) throws IOException {
+  /** Reads the folder, and fails if it is refused. */
+  public DataDirectory checked(Purpose purpose) throws IOException {
     DataDirectory found = DataDirectory.read(folder);
     if (Plan.of(found, purpose) instanceof Plan.Refused no) {
       throw new IOException(no.reason());

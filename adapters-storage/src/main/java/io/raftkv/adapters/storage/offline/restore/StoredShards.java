@@ -46,7 +46,7 @@ public final class StoredShards {
     StateMachine machine = new StateMachine(new Retention(0, 0), ChangeListener.NONE);
     Path path = dataFolder.resolve(DataDirectory.SNAPSHOTS);
     SnapshotFolder folder = new SnapshotFolder(NioFolder.existing(path, keys));
-    List<SnapshotFolder.Stored> stored = Files.isDirectory(path) ? folder.newestFirst() : List.of();
+    List<SnapshotFolder.Stored> stored = Files.notExists(path) ? List.of() : folder.newestFirst();
     try {
       if (!stored.isEmpty()) {
         StateLoader loader = machine.loader();

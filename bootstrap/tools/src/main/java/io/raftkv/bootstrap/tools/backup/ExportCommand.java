@@ -74,7 +74,7 @@ public final class ExportCommand implements Callable<Integer> {
               backup,
               progress,
               (key, value, deadlineMillis, leaseMillis) -> {
-                if (beginsWith(key, start)) {
+                if (key.startsWith(start)) {
                   lines.write(key, value, deadlineMillis, leaseMillis);
                 }
               },
@@ -94,11 +94,6 @@ public final class ExportCommand implements Callable<Integer> {
     }
     ContinuousBackup continuous = ContinuousBackup.at(from, tools, backupOptions);
     return continuous.open(moment.find(continuous.points(), tools), null);
-  }
-
-  private static boolean beginsWith(Key key, byte[] start) {
-    return key.size() >= start.length
-        && key.asReadOnlyBuffer().slice(0, start.length).equals(ByteBuffer.wrap(start));
   }
 
   /** The output, with a line for each key. */

@@ -4,6 +4,7 @@ import static io.raftkv.bootstrap.tools.context.ToolException.failed;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftkv.adapters.storage.directory.EtcdFiles;
+import io.raftkv.adapters.storage.directory.Purpose;
 import io.raftkv.adapters.storage.offline.restore.Conversion;
 import io.raftkv.bolt.DamagedFileException;
 import io.raftkv.bolt.EtcdDatabase;
@@ -128,7 +129,7 @@ public final class ConvertCommand implements Callable<Integer> {
       throw failed(from + " has no member/snap/db; name the folder of etcd's --data-dir");
     }
     Conversion conversion = new Conversion(dataDir);
-    conversion.requireUnused();
+    var _ = conversion.checked(Purpose.CONVERT);
     String sourceBefore = source.fingerprint();
     String targetBefore = target.fingerprint();
     EtcdLog log = source.exist() ? EtcdLog.ofStopped(source, walDir) : null;

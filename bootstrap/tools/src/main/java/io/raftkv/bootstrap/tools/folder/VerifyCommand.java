@@ -127,16 +127,19 @@ public final class VerifyCommand implements Callable<Integer> {
   }
 
   private static ToolException damage(NodeFolders group, MemberReport report) {
-    return ToolException.failed(
-        group.data()
-            + " is damaged: "
-            + report.damage().getFirst()
-            + more(report.damage().size() - 1)
-            + (report.refusal() == null
-                ? "; a server would still start with it"
-                : "; a server would not start with it alone. Keep the files unless other members"
-                    + " serve; if it is refused even then, remove the node from its cluster, and let"
-                    + " it join with empty folders"));
+    return damage(
+        group.data(),
+        report.damage(),
+        report.refusal() == null
+            ? "; a server would still start with it"
+            : "; a server would not start with it alone. Keep the files unless other members"
+                + " serve; if it is refused even then, remove the node from its cluster, and let"
+                + " it join with empty folders");
+  }
+
+  private static ToolException damage(Path folder, List<String> damage, String advice) {
+    String more = damage.size() > 1 ? ", and " + (damage.size() - 1) + " more" : "";
+    return ToolException.failed(folder + " is damaged: " + damage.getFirst() + more + advice);
   }
 
   /** Returns a line for each shard in the shard map that this node has no files of. */
@@ -163,26 +166,14 @@ public final class VerifyCommand implements Callable<Integer> {
       case Verifier.Result.Verified(FolderReport report) -> {
         tools.print(group.title(ReportText.of(report)));
         if (!report.isSound()) {
-          throw ToolException.failed(damage(report));
+          throw damage(
+              dataDir,
+              report.damage(),
+              report.start() instanceof FolderReport.Start.Proceeds
+                  ? "; a server would still start with it: start one, and take a backup"
+                  : "; a server would not start with it: restore a backup into a new folder");
         }
       }
     }
-  }
-
-  private String damage(FolderReport report) {
-    return dataDir
-        + " is damaged: "
-        + report.damage().getFirst()
-        + more(report.damage().size() - 1)
-        + switch (report.start()) {
-          case FolderReport.Start.Proceeds _ ->
-              "; a server would still start with it: start one, and take a backup";
-          case FolderReport.Start.Refuses _ ->
-              "; a server would not start with it: restore a backup into a new folder";
-        };
-  }
-
-  private static String more(int more) {
-    return more > 0 ? ", and " + more + " more" : "";
   }
 }
