@@ -3,20 +3,20 @@ package io.raftkv.bootstrap.startup;
 import static io.raftkv.adapters.storage.offline.IoErrors.absolute;
 
 import io.raftkv.adapters.storage.directory.DataDirectory;
-import io.raftkv.adapters.storage.offline.inspect.FolderUsage;
 import io.raftkv.bootstrap.audit.AuditTrail;
 import io.raftkv.bootstrap.config.HeapBudget;
 import io.raftkv.bootstrap.problem.IoReason;
 import io.raftkv.trust.TlsException;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
@@ -129,11 +129,16 @@ public final class StartupErrors {
         + " MiB, and the log and snapshots in "
         + absolute(dataFolder)
         + " take "
-        + FolderUsage.filesBelow(dataFolder.toFile(), FolderUsage.DEPTH + 1)
-                .mapToLong(File::length)
-                .sum()
-            / MIB
-        + " MiB on disk; set a larger heap by -Xmx, of about %1$d MiB: KVSTORE_OPTS=-Xmx%1$dm, or java -Xmx%1$dm -jar raftkv.jar"
+        + size(dataFolder)
+        + " on disk; set a larger heap by -Xmx, of about %1$d MiB: KVSTORE_OPTS=-Xmx%1$dm, or java -Xmx%1$dm -jar raftkv.jar"
             .formatted(neededBytes / MIB);
+  }
+
+  private static String size(Path folder) {
+    try (Stream<Path> files = Files.walk(folder)) {
+      return files.mapToLong(file -> file.toFile().length()).sum() / MIB + " MiB";
+    } catch (IOException | UncheckedIOException e) {
+      return "some space"; // the advice is useful without the size
+    }
   }
 }

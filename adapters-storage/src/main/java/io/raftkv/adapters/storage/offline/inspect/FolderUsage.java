@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  */
 public record FolderUsage(boolean isNew, boolean hadValuesOnDisk, long roomBytes) {
   /** The depth of a shard's segments in the folder of the Raft log. It also ends loops of links. */
-  public static final int DEPTH = 5;
+  private static final int DEPTH = 5;
 
   /**
    * Looks at a folder, which may be missing or in use. Changes nothing. Unreadable files do not
@@ -47,8 +47,7 @@ public record FolderUsage(boolean isNew, boolean hadValuesOnDisk, long roomBytes
         Math.min(Long.MAX_VALUE / 2, free) + files.stream().mapToLong(File::length).sum());
   }
 
-  /** Returns the readable files down to this depth, for estimates. */
-  public static Stream<File> filesBelow(File entry, int depth) {
+  private static Stream<File> filesBelow(File entry, int depth) {
     if (entry.isFile()) {
       return Stream.of(entry);
     }
