@@ -148,7 +148,7 @@ final class PlanTest {
       case SERVE_ALONE ->
           mayServe && !isOfCluster && (hasLog || !isSeed || !found.has("last-erasure"));
       case SERVE_IN_CLUSTER ->
-          mayServe && members.equals(isMember ? Map.of() : found.mark().members());
+          mayServe && (hasLog || members.equals(isMember ? Map.of() : found.mark().members()));
       case OPEN_REPLICA -> !hasLog && (snapshots.contains(SNAPSHOT) || !found.has("restoring/"));
       case MIGRATE -> isWhole && !isOfCluster;
       case NEST -> !hasRun && snapshots.isEmpty() && !found.has("shards/");
