@@ -39,12 +39,15 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import java.util.zip.ZipInputStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the conversion of files that etcd 3.4.23 and 3.7.4 wrote, without most of their final
@@ -66,8 +69,12 @@ final class ConvertTest {
   }
 
   static void unpackInto(Path folder) throws IOException {
+    unzip("folders.zip", folder);
+  }
+
+  private static void unzip(String name, Path folder) throws IOException {
     try (var zip =
-        new ZipInputStream(Files.newInputStream(Path.of("src/test/resources/etcd/folders.zip")))) {
+        new ZipInputStream(Files.newInputStream(Path.of("src/test/resources/etcd", name)))) {
       for (var entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
         Path file = folder.resolve(entry.getName());
         Files.createDirectories(Objects.requireNonNull(file.getParent()));
@@ -271,6 +278,57 @@ final class ConvertTest {
     assertEquals(Map.of("n", "localhost:1"), conversion("m2").initialMembers());
     assertEquals(0, run("snapshot.db", "new").code());
     assertEquals(Map.of(), conversion("new").initialMembers());
+  }
+
+  /**
+   * These clusters grew by two learners that were promoted. The database of 3.5.16 still lists them
+   * as learners. Except in {@code 3.5-log}, m3 began with a snapshot from its leader.
+   */
+  @ParameterizedTest
+  @ValueSource(strings = {"grown-3.4", "grown-3.5", "grown-3.5-log", "grown-3.7"})
+  void promotedLearnersAreVoters(String cluster) throws IOException {
+    unzip("grown.zip", folder);
+    assertEquals(
+        convert(cluster + "/m1", "first").view(), convert(cluster + "/m3", "third").view());
+    Map<String, String> members = conversion("first").initialMembers();
+    assertEquals(Set.of("m1", "m2", "m3"), members.keySet());
+    assertEquals(members, conversion("third").initialMembers());
+    assertEquals(conversion("first").origin(), conversion("third").origin());
+  }
+
+  private List<Path> snapFiles(String name) throws IOException {
+    try (Stream<Path> files = Files.list(folder.resolve(name + "/member/snap"))) {
+      return files.filter(file -> file.toString().endsWith(".snap")).toList();
+    }
+  }
+
+  @Test
+  void unknownMembersAreRefusedUnlessTheOperatorNamesThem() throws IOException {
+    unzip("grown.zip", folder);
+    String from = "grown-3.5/m3";
+    for (Path file : snapFiles(from)) {
+      flip(file.toString(), 100);
+    }
+    assertRefused(".snap is damaged", run(from, "new"));
+    for (Path file : snapFiles(from)) {
+      Files.delete(file);
+    }
+    assertRefused("lacks the .snap file", run(from, "new"));
+    assertFalse(Files.exists(folder.resolve("new")));
+    assertEquals(0, run(from, "new", "--initial-cluster=n=localhost:1").code());
+  }
+
+  @Test
+  void aPurgedLogNeedsItsSnapFile() throws IOException {
+    unzip("grown.zip", folder);
+    String from = "grown-3.5/m1";
+    Path log = folder.resolve(from).resolve(LOG);
+    Files.move(log, log.resolveSibling("0000000000000001-0000000000000004.wal"));
+    assertEquals(0, run(from, "new").code());
+    for (Path file : snapFiles(from)) {
+      Files.delete(file);
+    }
+    assertRefused("lacks the .snap file", run(from, "new"));
   }
 
   /** The id of a new cluster comes from the hash and the index. */

@@ -177,8 +177,8 @@ public final class ConvertCommand implements Callable<Integer> {
    * Returns the initial members. Those in a snapshot do not count: their cluster may still be
    * running.
    */
-  private Map<String, String> members(@Nullable StoppedEtcd etcd) {
-    String list = Objects.requireNonNullElse(initialCluster, etcd == null ? "" : etcd.voters());
+  private Map<String, String> members(@Nullable StoppedEtcd etcd) throws DamagedFileException {
+    String list = initialCluster != null ? initialCluster : etcd == null ? "" : etcd.voters();
     String own =
         Objects.requireNonNullElse(
             nodeId, etcd == null || initialCluster != null ? "" : etcd.name());

@@ -21,13 +21,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A reader of etcd's write-ahead log, which holds one record in memory at a time. Used once.
+ * A reader of etcd's write-ahead log, which holds one record in memory at a time. For one thread.
  *
  * <p>The name of a file has its number and its first index, in hexadecimal. Each record follows its
  * length of 8 bytes, little-endian, and is padded to a multiple of 8 bytes. Zeros fill the rest of
@@ -42,11 +45,25 @@ final class EtcdLog {
   private static final int EARLIER_CRC = 4;
   private static final int SNAPSHOT = 5;
 
+  // These are numbers of fields: in the metadata, and in both entries and snapshots.
+  private static final int CLUSTER_ID = 2;
+  private static final int TERM = 2;
+
   /** The table of CRC32C. The JDK's class cannot continue the checksum of an earlier file. */
   private static final int[] CRC_TABLE = IntStream.range(0, 256).map(EtcdLog::crcOfByte).toArray();
 
   private final Path folder;
   private final List<Path> files;
+
+  /** The terms of the entries that were read, by the first index of each term. */
+  private final NavigableMap<Long, Long> terms = new TreeMap<>();
+
+  /** The terms of the recorded snapshots, by index. */
+  private final NavigableMap<Long, Long> snapshots = new TreeMap<>();
+
+  private long lastEntry;
+  private long lastSkipped; // the last index that the entries leave out
+  private long clusterId;
   private int crc;
   private long memberId;
   private long lastIndex;
@@ -103,6 +120,38 @@ final class EtcdLog {
     return memberId;
   }
 
+  /** Returns the id of the member's cluster, once the log is read. */
+  long clusterId() {
+    return clusterId;
+  }
+
+  /** Returns whether the files that were read record a snapshot after this index. */
+  boolean hasSnapshotAfter(long index) {
+    return snapshots.higherKey(index) != null;
+  }
+
+  /** Returns whether etcd has deleted files with entries after this index. */
+  boolean isPurgedAfter(long index) {
+    return firstIndex(files.getFirst()) > index + 1;
+  }
+
+  /**
+   * Returns whether the files that were read record this snapshot, and have all later entries. A
+   * later snapshot from a leader stands for entries that are missing here, or are of another term.
+   */
+  boolean continues(long index, long term) {
+    return Objects.equals(snapshots.get(index), term)
+        && lastSkipped <= index
+        && snapshots.tailMap(index, false).entrySet().stream()
+            .allMatch(
+                later -> later.getKey() <= lastEntry && termAt(later.getKey()) == later.getValue());
+  }
+
+  private long termAt(long index) {
+    var first = terms.floorEntry(index);
+    return first == null ? 0 : first.getValue();
+  }
+
   /**
    * Reads the files that have the entries from an index on.
    *
@@ -117,9 +166,14 @@ final class EtcdLog {
       throw new DamagedFileException("its database is older than all of " + folder);
     }
     lastIndex = firstIndex(files.get(first)) - 1;
+    lastEntry = 0;
+    lastSkipped = 0;
+    crc = 0;
+    terms.clear();
+    snapshots.clear();
     for (Path file : files.subList(first, files.size())) {
       try {
-        read(file, from, into);
+        read(file, into);
       } catch (EOFException | InvalidProtocolBufferException e) {
         throw damaged(file);
       }
@@ -130,7 +184,7 @@ final class EtcdLog {
     return Long.parseUnsignedLong(file.getFileName().toString(), 17, 33, 16);
   }
 
-  private void read(Path file, long from, Entries into) throws IOException {
+  private void read(Path file, Entries into) throws IOException {
     try (var in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
       for (long left = Files.size(file); left > 0; ) {
         long length = Long.reverseBytes(in.readLong()) & LENGTH_MASK;
@@ -138,7 +192,7 @@ final class EtcdLog {
           return;
         }
         if (length > Math.min(left, Integer.MAX_VALUE)
-            || !take(WalRecord.parseFrom(in.readNBytes((int) length)), from, into)) {
+            || !take(WalRecord.parseFrom(in.readNBytes((int) length)), into)) {
           throw damaged(file);
         }
         long padding = Math.floorMod(-length, Long.BYTES);
@@ -149,23 +203,24 @@ final class EtcdLog {
   }
 
   /** Takes a record, and returns whether it is sound. */
-  private boolean take(WalRecord record, long from, Entries into) throws IOException {
+  private boolean take(WalRecord record, Entries into) throws IOException {
     crc = record.getType() == EARLIER_CRC && crc == 0 ? record.getCrc() : crcWith(record.getData());
     if (crc != record.getCrc()) {
       return false;
     }
     switch ((int) record.getType()) {
-      case METADATA -> memberId = WalMetadata.parseFrom(record.getData()).getMemberId();
+      case METADATA -> {
+        memberId = WalMetadata.parseFrom(record.getData()).getMemberId();
+        clusterId = ProtoFields.of(record.getData()).number(CLUSTER_ID);
+      }
       case ENTRY -> {
         WalEntry entry = WalEntry.parseFrom(record.getData());
-        lastIndex = entry.getIndex();
+        advanceTo(entry.getIndex(), new ProtoFields(entry.getUnknownFields()).number(TERM));
         into.add(entry);
       }
       case SNAPSHOT -> {
         long index = WalSnapshot.parseFrom(record.getData()).getIndex();
-        if (index > from) {
-          throw new DamagedFileException("its database is older than its last snapshot");
-        }
+        snapshots.put(index, ProtoFields.of(record.getData()).number(TERM));
         lastIndex = Math.max(lastIndex, index);
       }
       case VOTE -> commitIndex = WalVote.parseFrom(record.getData()).getCommit();
@@ -175,6 +230,18 @@ final class EtcdLog {
       }
     }
     return true;
+  }
+
+  private void advanceTo(long index, long term) {
+    if (index > lastEntry + 1 || index <= lastSkipped) {
+      lastSkipped = index - 1;
+    }
+    lastEntry = index;
+    lastIndex = index;
+    terms.tailMap(index).clear();
+    if (termAt(index) != term) {
+      terms.put(index, term);
+    }
   }
 
   /** Returns the index of the last entry, once the log is read. */

@@ -16,18 +16,18 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * A member of etcd's cluster, as the database lists it.
+ * A member of etcd's cluster.
  *
  * @param name the node id; empty if the member has never started
- * @param address the host and port of its first peer URL
+ * @param urls its peer URLs
  */
-record EtcdMember(long id, String name, String address, boolean isLearner) {
+record EtcdMember(long id, String name, List<String> urls, boolean isLearner) {
+  /** Returns the members that a database lists. {@link EtcdMembership} has the true ones. */
   static List<EtcdMember> allOf(EtcdDatabase database) throws IOException {
     List<EtcdMember> members = new ArrayList<>();
     for (ByteString value : database.values("members")) {
-      try (JsonParser json = new JsonFactory().createParser(value.toByteArray())) {
-        members.add(parse(json));
-      }
+      Map<String, String> fields = fieldsOf(value);
+      members.add(of(Long.parseUnsignedLong(fields.getOrDefault("/id", "0")), fields));
     }
     return members;
   }
@@ -40,19 +40,50 @@ record EtcdMember(long id, String name, String address, boolean isLearner) {
         .collect(Collectors.joining(","));
   }
 
-  private static EtcdMember parse(JsonParser json) throws IOException {
+  /** Returns the member that these {@link #fieldsOf fields} describe. */
+  static EtcdMember of(long id, Map<String, String> fields) {
+    List<String> urls = new ArrayList<>();
+    for (String url = fields.get("/peerURLs/0");
+        url != null;
+        url = fields.get("/peerURLs/" + urls.size())) {
+      urls.add(url);
+    }
+    return new EtcdMember(id, "", urls, Boolean.parseBoolean(fields.get("/isLearner")))
+        .named(fields.getOrDefault("/name", ""));
+  }
+
+  /** Returns the scalar values of a JSON text, by their JSON pointers. */
+  static Map<String, String> fieldsOf(ByteString text) throws IOException {
+    return fieldsOf(text, "");
+  }
+
+  /** Returns only the values whose pointers have a prefix, and leaves the prefix out. */
+  static Map<String, String> fieldsOf(ByteString text, String prefix) throws IOException {
     Map<String, String> fields = new HashMap<>();
-    for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
-      if (token.isScalarValue()) {
-        fields.put(json.getParsingContext().pathAsPointer().toString(), json.getText());
+    try (JsonParser json = new JsonFactory().createParser(text.newInput())) {
+      for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
+        String pointer = json.getParsingContext().pathAsPointer().toString();
+        if (token.isScalarValue() && pointer.startsWith(prefix)) {
+          fields.put(pointer.substring(prefix.length()), json.getText());
+        }
       }
     }
-    String name = fields.getOrDefault("/name", "");
-    return new EtcdMember(
-        Long.parseUnsignedLong(fields.getOrDefault("/id", "0")),
-        name.isEmpty() ? name : Cluster.nodeIdOf(name),
-        PeerAddress.callable(
-            PeerSocket.encode(fields.getOrDefault("/peerURLs/0", "")).replaceFirst("^\\w+://", "")),
-        Boolean.parseBoolean(fields.get("/isLearner")));
+    return fields;
+  }
+
+  EtcdMember named(String inEtcd) {
+    return new EtcdMember(id, inEtcd.isEmpty() ? "" : Cluster.nodeIdOf(inEtcd), urls, isLearner);
+  }
+
+  /** Returns the host and port of each peer URL. */
+  List<String> addresses() {
+    return urls.stream()
+        .map(url -> PeerAddress.callable(PeerSocket.encode(url).replaceFirst("^\\w+://", "")))
+        .toList();
+  }
+
+  /** Returns the first address; empty if the member has none. */
+  String address() {
+    return urls.isEmpty() ? "" : addresses().getFirst();
   }
 }

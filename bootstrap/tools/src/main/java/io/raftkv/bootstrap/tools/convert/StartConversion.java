@@ -53,8 +53,8 @@ public final class StartConversion {
     String fingerprint = source.fingerprint();
     EtcdLog log = EtcdLog.ofStopped(source, folder.walFolder());
     try (EtcdDatabase database = new EtcdDatabase(FileChannel.open(source.database()), false)) {
-      Map<String, String> members =
-          members(StoppedEtcd.check(source, log, database, forcesNewCluster, advice));
+      StoppedEtcd etcd = StoppedEtcd.check(source, log, database, forcesNewCluster, advice);
+      Map<String, String> members = members(etcd);
       EtcdState state =
           EtcdState.of(
               database, EtcdUsers.isAuthEnabled(database) ? AuthEnabled.WITHOUT_SECRET : null);
@@ -74,9 +74,11 @@ public final class StartConversion {
   }
 
   /** Returns the addresses of the new cluster's members, by name. */
-  private Map<String, String> members(StoppedEtcd etcd) {
+  private Map<String, String> members(StoppedEtcd etcd) throws DamagedFileException {
     String name = configuration.value(Settings.NODE_ID);
-    List<EtcdMember> voters = etcd.members().stream().filter(one -> !one.isLearner()).toList();
+    List<EtcdMember> all =
+        forcesNewCluster ? etcd.membership().presumed() : etcd.membership().members();
+    List<EtcdMember> voters = all.stream().filter(one -> !one.isLearner()).toList();
     EtcdMember own =
         voters.stream().filter(one -> one.id() == etcd.memberId()).findAny().orElse(null);
     if (forcesNewCluster || (own != null && voters.size() == 1)) {
@@ -84,6 +86,7 @@ public final class StartConversion {
       return Map.of(
           name,
           own == null
+                  || own.urls().isEmpty()
                   || own.address().equals(DEFAULT_ADDRESS)
                   || configuration.isSet(EtcdSettings.ADVERTISE_PEER_URLS)
               ? configuration.value(Settings.RAFT_ADDR).toString()

@@ -7,7 +7,6 @@ import io.raftkv.bootstrap.tools.context.ToolException;
 import io.raftkv.bootstrap.tools.text.ReportText;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.util.List;
 import java.util.stream.Collectors;
 
 /**
@@ -15,7 +14,7 @@ import java.util.stream.Collectors;
  *
  * @param memberId the member to which the folder belongs
  */
-record StoppedEtcd(long memberId, List<EtcdMember> members) {
+record StoppedEtcd(long memberId, EtcdMembership membership) {
   /**
    * Checks that the folder has no write which the source lacks.
    *
@@ -40,6 +39,9 @@ record StoppedEtcd(long memberId, List<EtcdMember> members) {
       }
       UnappliedWrites unapplied = new UnappliedWrites(source);
       log.read(own.appliedIndex(), unapplied);
+      if (log.hasSnapshotAfter(own.appliedIndex())) {
+        throw new DamagedFileException("its database is older than its last snapshot");
+      }
       if (log.lastIndex() < own.appliedIndex()) {
         throw new DamagedFileException("the end of its log is missing");
       }
@@ -56,13 +58,16 @@ record StoppedEtcd(long memberId, List<EtcdMember> members) {
                 + " that the database to convert may lack; "
                 + advice);
       }
-      return new StoppedEtcd(log.memberId(), EtcdMember.allOf(own));
+      return new StoppedEtcd(
+          log.memberId(),
+          EtcdMembership.read(
+              files.member().resolve("snap"), log, EtcdMember.allOf(own), own.appliedIndex()));
     }
   }
 
-  /** Returns the name of the folder's member; empty if the database does not list it. */
-  String name() {
-    return members.stream()
+  /** Returns the name of the folder's member; empty if it was removed. */
+  String name() throws DamagedFileException {
+    return membership.members().stream()
         .filter(one -> one.id() == memberId)
         .map(EtcdMember::name)
         .findAny()
@@ -70,8 +75,8 @@ record StoppedEtcd(long memberId, List<EtcdMember> members) {
   }
 
   /** Returns the voting members, in the form of {@code raft.initial_cluster}. */
-  String voters() {
-    return members.stream()
+  String voters() throws DamagedFileException {
+    return membership.members().stream()
         .filter(one -> !one.isLearner())
         .map(one -> one.name() + "=" + one.address())
         .sorted()
