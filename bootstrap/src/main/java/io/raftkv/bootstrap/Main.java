@@ -13,6 +13,7 @@ import io.raftkv.bootstrap.etcd.EtcdCommandLine;
 import io.raftkv.bootstrap.etcd.EtcdDataFlags;
 import io.raftkv.bootstrap.etcd.GatewayFlags;
 import io.raftkv.bootstrap.logging.LogSetup;
+import io.raftkv.bootstrap.node.EtcdPeerWait;
 import io.raftkv.bootstrap.node.Node;
 import io.raftkv.bootstrap.tools.EtcdStart;
 import io.raftkv.bootstrap.tools.Tools;
@@ -161,6 +162,7 @@ public final class Main {
       if ((asEtcd || advice != null) && service.awaitReady(advice)) {
         folder.served();
       }
+      new EtcdPeerWait(folder.configuration()).endOnceReady(() -> service.awaitReady(null));
       service.announceOnceReady(System.getenv("NOTIFY_SOCKET"), asEtcd);
       if (configuration.value(MemberSettings.STOP_WHEN_REMOVED)) {
         service.awaitRemoval();

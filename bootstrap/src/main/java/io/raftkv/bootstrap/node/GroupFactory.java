@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.node;
 import dagger.Lazy;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.adapters.raft.RaftGroup;
+import io.raftkv.adapters.raft.network.EtcdProbe;
 import io.raftkv.adapters.raft.network.PeerDebugTransport;
 import io.raftkv.adapters.raft.network.PeerNetwork;
 import io.raftkv.adapters.raft.network.PeerShardTransport;
@@ -492,6 +493,14 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
             configuration.value(Settings.WAL_BATCH_BYTES),
             configuration.value(Settings.WAL_BATCH_WAIT_TIME),
             turns));
+  }
+
+  /** Returns a probe that trusts every server, since etcd counts with any certificate. */
+  EtcdProbe etcdProbe() {
+    return new EtcdProbe(
+        tls.peers().map(NodeTls::trustAllContext).orElse(null),
+        tls.peers().map(this::peerTls).map(PeerTls::source).orElse(null),
+        Duration.ofSeconds(2));
   }
 
   private PeerTls peerTls(NodeTls own) {

@@ -130,6 +130,9 @@ public final class Node implements LocalServer {
       return rejectionReason;
     }
     try {
+      if (!new EtcdPeerWait(configuration).await(groups::etcdProbe, this::isStopping)) {
+        return null;
+      }
       StaleSocket.removeOfPeers(configuration);
       String unreadable = encryption.prepare(ownsJvm);
       if (unreadable != null) {
@@ -156,6 +159,12 @@ public final class Node implements LocalServer {
     } catch (IOException e) {
       return StartupErrors.storing(
           e, configuration.value(Settings.DATA_DIR), configuration.logFolder());
+    }
+  }
+
+  private boolean isStopping() {
+    synchronized (gate) {
+      return stopping;
     }
   }
 

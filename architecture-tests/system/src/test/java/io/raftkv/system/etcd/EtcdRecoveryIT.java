@@ -181,14 +181,17 @@ final class EtcdRecoveryIT {
     m3.ready().ctl("put", "key", "early");
     m3.stop();
     m3.start();
-    m3.awaitLine("listening to peers");
+    m3.awaitLine("still runs etcd");
     m1.ready().ctl("put", "key", "missed");
     m1.stop();
     m1.start();
+    m1.awaitLine(m2.peerUrl.replace("http://", "") + " still runs etcd");
+    m2.stop();
     m1.awaitLine("run etcd itself once more").stop();
 
     m3.stop();
     m3.startEtcd();
+    m2.startEtcd();
     m1.startEtcd();
     for (Member member : all) {
       assertEquals("missed", member.value());

@@ -294,6 +294,7 @@ final class ConvertTest {
     assertEquals(Set.of("m1", "m2", "m3"), members.keySet());
     assertEquals(members, conversion("third").initialMembers());
     assertEquals(conversion("first").origin(), conversion("third").origin());
+    assertEquals(Set.copyOf(members.values()), conversion("first").etcdPeers().all());
   }
 
   private List<Path> snapFiles(String name) throws IOException {
@@ -316,6 +317,8 @@ final class ConvertTest {
     assertRefused("lacks the .snap file", run(from, "new"));
     assertFalse(Files.exists(folder.resolve("new")));
     assertEquals(0, run(from, "new", "--initial-cluster=n=localhost:1").code());
+    assertEquals(Set.of(), conversion("new").etcdPeers().members());
+    assertEquals(3, conversion("new").etcdPeers().others().size());
   }
 
   @Test

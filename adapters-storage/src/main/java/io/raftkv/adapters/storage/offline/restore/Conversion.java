@@ -97,6 +97,26 @@ public final class Conversion {
     return seedMark().origin();
   }
 
+  /** Returns where etcd must have stopped before the node first serves. */
+  public EtcdPeers etcdPeers() throws IOException {
+    return seedMark().peers();
+  }
+
+  /** Drops the {@link #etcdPeers}. Only for the server, which holds the folder's lock. */
+  public void forgetEtcdPeers() throws IOException {
+    ConversionMark mark = ConversionMark.of(folder);
+    if (mark != null) {
+      new ConversionMark(
+              mark.index(),
+              mark.fingerprint(),
+              mark.members(),
+              mark.origin(),
+              mark.hasServed(),
+              EtcdPeers.NONE)
+          .write(folder);
+    }
+  }
+
   private ConversionMark seedMark() throws IOException {
     ConversionMark mark = ConversionMark.of(folder);
     return mark != null
@@ -186,8 +206,16 @@ public final class Conversion {
    */
   public void complete(String fingerprint, Map<String, String> members, String origin)
       throws IOException {
+    complete(fingerprint, members, origin, EtcdPeers.NONE);
+  }
+
+  /** Lets servers start with the written state, once etcd has stopped at these peers. */
+  public void complete(
+      String fingerprint, Map<String, String> members, String origin, EtcdPeers peers)
+      throws IOException {
     try (Closeable _ = lock()) {
-      new ConversionMark(newestSnapshot(), fingerprint, members, origin, false).write(folder);
+      new ConversionMark(newestSnapshot(), fingerprint, members, origin, false, peers)
+          .write(folder);
     }
   }
 
@@ -213,7 +241,8 @@ public final class Conversion {
       }
       snap.sync();
     }
-    new ConversionMark(mark.index(), mark.fingerprint(), mark.members(), mark.origin(), true)
+    new ConversionMark(
+            mark.index(), mark.fingerprint(), mark.members(), mark.origin(), true, EtcdPeers.NONE)
         .write(folder);
   }
 
@@ -258,7 +287,7 @@ public final class Conversion {
   /** Leaves the initial members to the settings. */
   public void forgetMembers() throws IOException {
     ConversionMark mark = seedMark();
-    if (!mark.members().isEmpty()) {
+    if (!mark.members().isEmpty() || !mark.peers().all().isEmpty()) {
       complete(mark.fingerprint(), Map.of(), mark.origin());
     }
   }

@@ -23,10 +23,17 @@ import org.jspecify.annotations.Nullable;
  * @param members the addresses of the initial members, by name; empty if the settings name them
  * @param origin tells etcd's cluster from others with the same data; empty in earlier versions
  * @param hasServed whether the node has served, and has marked the files of etcd beside its own
+ * @param peers where etcd may still run; none once the node has served, and in earlier versions
  */
 record ConversionMark(
-    long index, String fingerprint, Map<String, String> members, String origin, boolean hasServed) {
-  static final ConversionMark BEGUN = new ConversionMark(0, "", Map.of(), "", false);
+    long index,
+    String fingerprint,
+    Map<String, String> members,
+    String origin,
+    boolean hasServed,
+    EtcdPeers peers) {
+  static final ConversionMark BEGUN =
+      new ConversionMark(0, "", Map.of(), "", false, EtcdPeers.NONE);
 
   private static final String MEMBER = "member.";
 
@@ -50,7 +57,8 @@ record ConversionMark(
           lines.getProperty("fingerprint", ""),
           members,
           lines.getProperty("origin", ""),
-          Boolean.parseBoolean(lines.getProperty("served")));
+          Boolean.parseBoolean(lines.getProperty("served")),
+          EtcdPeers.parse(lines.getProperty("peers", EtcdPeers.NONE.text())));
     } catch (IllegalArgumentException e) {
       throw new IOException(file + " is damaged", e);
     }
@@ -67,6 +75,7 @@ record ConversionMark(
     lines.setProperty("fingerprint", fingerprint);
     lines.setProperty("origin", origin);
     lines.setProperty("served", Boolean.toString(hasServed));
+    lines.setProperty("peers", peers.text());
     members.forEach((name, address) -> lines.setProperty(MEMBER + name, address));
     StringWriter text = new StringWriter();
     lines.store(text, "Written by raftkv convert");

@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.tools.convert;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftkv.adapters.storage.offline.restore.Conversion;
 import io.raftkv.adapters.storage.offline.restore.EtcdFiles;
+import io.raftkv.adapters.storage.offline.restore.EtcdPeers;
 import io.raftkv.bolt.DamagedFileException;
 import io.raftkv.bolt.EtcdDatabase;
 import io.raftkv.bootstrap.config.MemberList;
@@ -152,7 +153,12 @@ public final class ConvertCommand implements Callable<Integer> {
           || !target.fingerprint().equals(targetBefore)) {
         throw failed("etcd was started during the conversion; stop it, and convert again");
       }
-      conversion.complete(targetBefore, members, EtcdMember.idsOf(database));
+      EtcdPeers peers = etcd == null ? EtcdPeers.NONE : etcd.membership().peers();
+      conversion.complete(
+          targetBefore,
+          members,
+          EtcdMember.idsOf(database),
+          initialCluster == null || members.size() != 1 ? peers : peers.replaced());
       tools.print(converted.summary());
       members.forEach((name, address) -> tools.print(List.of("member " + name + " at " + address)));
       tools.print(

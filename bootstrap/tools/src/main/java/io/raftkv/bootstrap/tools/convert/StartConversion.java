@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.tools.convert;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftkv.adapters.storage.offline.restore.Conversion;
 import io.raftkv.adapters.storage.offline.restore.EtcdFiles;
+import io.raftkv.adapters.storage.offline.restore.EtcdPeers;
 import io.raftkv.adapters.storage.offline.restore.MemberFolder;
 import io.raftkv.application.port.MasterKeys;
 import io.raftkv.application.port.UnreadableBytesException;
@@ -64,7 +65,11 @@ public final class StartConversion {
       if (!source.fingerprint().equals(fingerprint)) {
         throw refused("etcd was started meanwhile; stop it");
       }
-      conversion.complete(fingerprint, members, EtcdMember.idsOf(database));
+      conversion.complete(
+          fingerprint,
+          members,
+          EtcdMember.idsOf(database),
+          forcesNewCluster ? EtcdPeers.NONE : etcd.membership().peers());
       return state.summary();
     } catch (DamagedFileException | InvalidProtocolBufferException e) {
       throw refused(e.getMessage() + "; restore a snapshot with etcdutl, or " + advice);
