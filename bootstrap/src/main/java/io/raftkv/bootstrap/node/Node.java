@@ -131,6 +131,9 @@ public final class Node implements LocalServer {
       return failure;
     }
     try {
+      if (!new EtcdPeerWait(configuration).await(groups::etcdProbe, this::isStopping)) {
+        return null;
+      }
       StaleSocket.removeOfPeers(configuration);
       String unreadable = encryption.prepare(ownsJvm);
       if (unreadable != null) {
@@ -157,6 +160,12 @@ public final class Node implements LocalServer {
     } catch (IOException e) {
       return StartupErrors.storing(
           e, configuration.value(Settings.DATA_DIR), configuration.logFolder());
+    }
+  }
+
+  private boolean isStopping() {
+    synchronized (gate) {
+      return stopping;
     }
   }
 

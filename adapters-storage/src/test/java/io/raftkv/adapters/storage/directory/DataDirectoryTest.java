@@ -121,7 +121,8 @@ final class DataDirectoryTest {
 
   @Test
   void aDamagedConversionNeverNamesOtherMembers() throws IOException {
-    ConversionMark mark = new ConversionMark(8, "f", Map.of("a", "a:1", "b", "b:1"), "o", true);
+    ConversionMark mark =
+        new ConversionMark(8, "f", Map.of("a", "a:1", "b", "b:1"), "o", true, EtcdPeers.NONE);
     mark.write(data);
     assertEquals(mark, DataDirectory.read(data).mark());
     damage(

@@ -86,8 +86,8 @@ final class PlanTest {
     List<ConversionMark> marks =
         List.of(
             ConversionMark.BEGUN,
-            new ConversionMark(7, "", MEMBERS, "", false),
-            new ConversionMark(7, "", MEMBERS, "", true));
+            new ConversionMark(7, "", MEMBERS, "", false, EtcdPeers.NONE),
+            new ConversionMark(7, "", MEMBERS, "", true, EtcdPeers.NONE));
     Path path = Path.of("above/data");
     for (var raft : lists(RAFT_LOG)) {
       for (var security : lists(DataDirectory.MEMBERS_PENDING)) {

@@ -4,6 +4,7 @@ import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.directory.ConversionMark;
 import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.adapters.storage.directory.EtcdFiles;
+import io.raftkv.adapters.storage.directory.EtcdPeers;
 import io.raftkv.adapters.storage.directory.Plan;
 import io.raftkv.adapters.storage.directory.Purpose;
 import io.raftkv.adapters.storage.disk.Folder;
@@ -50,6 +51,19 @@ public final class Conversion {
    */
   public Map<String, String> initialMembers() throws IOException {
     return found().seedMark().members();
+  }
+
+  /** Returns where etcd must have stopped before the node first serves. */
+  public EtcdPeers etcdPeers() throws IOException {
+    return found().seedMark().peers();
+  }
+
+  /** Drops the {@link #etcdPeers}. Only for the server, which holds the folder's lock. */
+  public void forgetEtcdPeers() throws IOException {
+    ConversionMark mark = found().mark();
+    if (mark.isComplete()) {
+      mark.withoutPeers(mark.hasServed()).write(folder);
+    }
   }
 
   /** Reads the folder, and fails if a part of it is damaged. */
@@ -99,7 +113,15 @@ public final class Conversion {
    */
   public void complete(String fingerprint, Map<String, String> members, String origin)
       throws IOException {
-    var mark = new ConversionMark(found().newestSnapshot(), fingerprint, members, origin, false);
+    complete(fingerprint, members, origin, EtcdPeers.NONE);
+  }
+
+  /** Lets servers start with the written state, once etcd has stopped at these peers. */
+  public void complete(
+      String fingerprint, Map<String, String> members, String origin, EtcdPeers peers)
+      throws IOException {
+    var mark =
+        new ConversionMark(found().newestSnapshot(), fingerprint, members, origin, false, peers);
     locked(Purpose.CONTINUE_CONVERSION, () -> mark.write(folder));
   }
 
@@ -116,8 +138,7 @@ public final class Conversion {
     if (etcd.exist()) {
       NioFolder.mark(etcd.superseded());
     }
-    new ConversionMark(mark.index(), mark.fingerprint(), mark.members(), mark.origin(), true)
-        .write(folder);
+    mark.withoutPeers(true).write(folder);
   }
 
   /** Returns whether the node has nothing but a conversion, because it has never had a leader. */
@@ -153,7 +174,7 @@ public final class Conversion {
   /** Leaves the initial members to the settings. */
   public void forgetMembers() throws IOException {
     ConversionMark mark = found().seedMark();
-    if (!mark.members().isEmpty()) {
+    if (!mark.members().isEmpty() || !mark.peers().all().isEmpty()) {
       complete(mark.fingerprint(), Map.of(), mark.origin());
     }
   }

@@ -4,6 +4,7 @@ import static io.raftkv.bootstrap.tools.context.ToolException.failed;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftkv.adapters.storage.directory.EtcdFiles;
+import io.raftkv.adapters.storage.directory.EtcdPeers;
 import io.raftkv.adapters.storage.directory.Purpose;
 import io.raftkv.adapters.storage.offline.restore.Conversion;
 import io.raftkv.bolt.DamagedFileException;
@@ -155,7 +156,12 @@ public final class ConvertCommand implements Callable<Integer> {
           || !target.fingerprint().equals(targetBefore)) {
         throw failed("etcd was started during the conversion; stop it, and convert again");
       }
-      conversion.complete(targetBefore, members, EtcdMember.idsOf(database));
+      EtcdPeers peers = etcd == null ? EtcdPeers.NONE : etcd.membership().peers();
+      conversion.complete(
+          targetBefore,
+          members,
+          EtcdMember.idsOf(database),
+          initialCluster == null || members.size() != 1 ? peers : peers.replaced());
       tools.print(converted.summary());
       members.forEach((name, address) -> tools.print(List.of("member " + name + " at " + address)));
       tools.print(
@@ -180,8 +186,8 @@ public final class ConvertCommand implements Callable<Integer> {
    * Returns the initial members. Those in a snapshot do not count: their cluster may still be
    * running.
    */
-  private Map<String, String> members(@Nullable StoppedEtcd etcd) {
-    String list = Objects.requireNonNullElse(initialCluster, etcd == null ? "" : etcd.voters());
+  private Map<String, String> members(@Nullable StoppedEtcd etcd) throws DamagedFileException {
+    String list = initialCluster != null ? initialCluster : etcd == null ? "" : etcd.voters();
     String own =
         Objects.requireNonNullElse(
             nodeId, etcd == null || initialCluster != null ? "" : etcd.name());

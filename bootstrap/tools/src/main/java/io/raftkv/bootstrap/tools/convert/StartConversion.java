@@ -2,6 +2,7 @@ package io.raftkv.bootstrap.tools.convert;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftkv.adapters.storage.directory.EtcdFiles;
+import io.raftkv.adapters.storage.directory.EtcdPeers;
 import io.raftkv.adapters.storage.directory.MemberFolder;
 import io.raftkv.adapters.storage.offline.restore.Conversion;
 import io.raftkv.application.port.MasterKeys;
@@ -53,8 +54,8 @@ public final class StartConversion {
     String fingerprint = source.fingerprint();
     EtcdLog log = EtcdLog.ofStopped(source, folder.walFolder());
     try (EtcdDatabase database = new EtcdDatabase(FileChannel.open(source.database()), false)) {
-      Map<String, String> members =
-          members(StoppedEtcd.check(source, log, database, forcesNewCluster, advice));
+      StoppedEtcd etcd = StoppedEtcd.check(source, log, database, forcesNewCluster, advice);
+      Map<String, String> members = members(etcd);
       EtcdState state =
           EtcdState.of(
               database, EtcdUsers.isAuthEnabled(database) ? AuthEnabled.WITHOUT_SECRET : null);
@@ -64,7 +65,11 @@ public final class StartConversion {
       if (!source.fingerprint().equals(fingerprint)) {
         throw refused("etcd was started meanwhile; stop it");
       }
-      conversion.complete(fingerprint, members, EtcdMember.idsOf(database));
+      conversion.complete(
+          fingerprint,
+          members,
+          EtcdMember.idsOf(database),
+          forcesNewCluster ? EtcdPeers.NONE : etcd.membership().peers());
       return state.summary();
     } catch (DamagedFileException | InvalidProtocolBufferException e) {
       throw refused(e.getMessage() + "; restore a snapshot with etcdutl, or " + advice);
@@ -74,9 +79,11 @@ public final class StartConversion {
   }
 
   /** Returns the addresses of the new cluster's members, by name. */
-  private Map<String, String> members(StoppedEtcd etcd) {
+  private Map<String, String> members(StoppedEtcd etcd) throws DamagedFileException {
     String name = configuration.value(Settings.NODE_ID);
-    List<EtcdMember> voters = etcd.members().stream().filter(one -> !one.isLearner()).toList();
+    List<EtcdMember> all =
+        forcesNewCluster ? etcd.membership().presumed() : etcd.membership().members();
+    List<EtcdMember> voters = all.stream().filter(one -> !one.isLearner()).toList();
     EtcdMember own =
         voters.stream().filter(one -> one.id() == etcd.memberId()).findAny().orElse(null);
     if (forcesNewCluster || (own != null && voters.size() == 1)) {
@@ -84,6 +91,7 @@ public final class StartConversion {
       return Map.of(
           name,
           own == null
+                  || own.urls().isEmpty()
                   || own.address().equals(DEFAULT_ADDRESS)
                   || configuration.isSet(EtcdSettings.ADVERTISE_PEER_URLS)
               ? configuration.value(Settings.RAFT_ADDR).toString()
