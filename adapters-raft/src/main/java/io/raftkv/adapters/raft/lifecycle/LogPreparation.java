@@ -1,6 +1,5 @@
 package io.raftkv.adapters.raft.lifecycle;
 
-
 import io.raftkv.adapters.raft.log.ConfigurationFile;
 import io.raftkv.adapters.raft.log.DroppedLog;
 import io.raftkv.adapters.raft.log.LogPosition;

@@ -58,18 +58,21 @@ public final class NioFolder implements Folder {
 
   /** Works as {@link #at(Path)}, for a folder whose files have these keys. */
   public static NioFolder at(Path path, DataKeys keys) throws IOException {
-    Path missing = path.toAbsolutePath();
-    while (missing != null && !Files.exists(missing)) {
-      missing = missing.getParent();
-    }
+    Path present = nearestExisting(path);
     Files.createDirectories(path, OWNER_ONLY);
     // The name of a new folder must be as durable as the files in it.
     for (Path made = path.toAbsolutePath();
-        made != null && !made.equals(missing);
+        made != null && !made.equals(present);
         made = made.getParent()) {
       sync(made.getParent());
     }
     return new NioFolder(path, keys);
+  }
+
+  /** Returns the absolute path, or the folder above it in which it would be created. */
+  public static Path nearestExisting(Path path) {
+    Path parent = path.toAbsolutePath().getParent();
+    return parent == null || Files.exists(path) ? path.toAbsolutePath() : nearestExisting(parent);
   }
 
   /** Returns the folder at the path, which must exist. Creates nothing. */
@@ -80,6 +83,25 @@ public final class NioFolder implements Folder {
   /** Works as {@link #existing(Path)}, for a folder whose files have these keys. */
   public static NioFolder existing(Path path, DataKeys keys) {
     return new NioFolder(path, keys);
+  }
+
+  /** Creates an empty file and its folder, durably, unless the file exists. */
+  public static void mark(Path file) throws IOException {
+    NioFolder folder = at(file.resolveSibling(""));
+    if (!Files.exists(file)) {
+      try (DiskFile mark = folder.create(String.valueOf(file.getFileName()))) {
+        mark.sync();
+      }
+    }
+    folder.sync();
+  }
+
+  /** Moves a file or folder within its file system, atomically and durably. */
+  public static void move(Path from, Path to) throws IOException {
+    NioFolder target = at(to.resolveSibling(""));
+    Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+    target.sync();
+    sync(from.toAbsolutePath().getParent());
   }
 
   @Override

@@ -1,8 +1,12 @@
 package io.raftkv.bootstrap.tools.convert;
 
+import static io.raftkv.bootstrap.tools.context.ToolException.failed;
+
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftkv.adapters.storage.directory.EtcdFiles;
+import io.raftkv.adapters.storage.directory.EtcdPeers;
+import io.raftkv.adapters.storage.directory.Purpose;
 import io.raftkv.adapters.storage.offline.restore.Conversion;
-import io.raftkv.adapters.storage.offline.restore.EtcdFiles;
 import io.raftkv.bolt.DamagedFileException;
 import io.raftkv.bolt.EtcdDatabase;
 import io.raftkv.bootstrap.config.MemberList;
@@ -126,7 +130,7 @@ public final class ConvertCommand implements Callable<Integer> {
       throw failed(from + " has no member/snap/db; name the folder of etcd's --data-dir");
     }
     Conversion conversion = new Conversion(dataDir);
-    conversion.requireUnused();
+    var _ = conversion.checked(Purpose.CONVERT);
     String sourceBefore = source.fingerprint();
     String targetBefore = target.fingerprint();
     EtcdLog log = source.exist() ? EtcdLog.ofStopped(source, walDir) : null;
@@ -152,7 +156,12 @@ public final class ConvertCommand implements Callable<Integer> {
           || !target.fingerprint().equals(targetBefore)) {
         throw failed("etcd was started during the conversion; stop it, and convert again");
       }
-      conversion.complete(targetBefore, members, EtcdMember.idsOf(database));
+      EtcdPeers peers = etcd == null ? EtcdPeers.NONE : etcd.membership().peers();
+      conversion.complete(
+          targetBefore,
+          members,
+          EtcdMember.idsOf(database),
+          initialCluster == null || members.size() != 1 ? peers : peers.replaced());
       tools.print(converted.summary());
       members.forEach((name, address) -> tools.print(List.of("member " + name + " at " + address)));
       tools.print(
@@ -177,8 +186,8 @@ public final class ConvertCommand implements Callable<Integer> {
    * Returns the initial members. Those in a snapshot do not count: their cluster may still be
    * running.
    */
-  private Map<String, String> members(@Nullable StoppedEtcd etcd) {
-    String list = Objects.requireNonNullElse(initialCluster, etcd == null ? "" : etcd.voters());
+  private Map<String, String> members(@Nullable StoppedEtcd etcd) throws DamagedFileException {
+    String list = initialCluster != null ? initialCluster : etcd == null ? "" : etcd.voters();
     String own =
         Objects.requireNonNullElse(
             nodeId, etcd == null || initialCluster != null ? "" : etcd.name());
@@ -224,10 +233,6 @@ public final class ConvertCommand implements Callable<Integer> {
           "--token-secret-file must have " + SECRET_BYTES + " to " + SECRET_BYTES_MAX + " bytes");
     }
     return new AuthEnabled(Base64.getUrlEncoder().withoutPadding().encodeToString(secret));
-  }
-
-  private static ToolException failed(String text) {
-    return new ToolException(ToolException.FAILED, text);
   }
 
   private static ToolException usage(String text) {

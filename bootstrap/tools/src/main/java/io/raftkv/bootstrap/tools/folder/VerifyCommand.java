@@ -1,7 +1,9 @@
 package io.raftkv.bootstrap.tools.folder;
 
+import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.adapters.storage.keyring.StoredKeys;
 import io.raftkv.adapters.storage.member.InitialMembersFile;
+import io.raftkv.adapters.storage.offline.IoErrors;
 import io.raftkv.adapters.storage.offline.inspect.FolderReport;
 import io.raftkv.adapters.storage.offline.inspect.MemberReport;
 import io.raftkv.adapters.storage.offline.inspect.MemberVerifier;
@@ -77,10 +79,12 @@ public final class VerifyCommand implements Callable<Integer> {
     }
     NodeFolders first = NodeFolders.of(dataDir, raftDir, stored.keys());
     List<ToolException> errors = new ArrayList<>(verify(first));
+    String damage = DataDirectory.read(first.data(), first.raft(), IoErrors::describe).damage();
+    if (damage != null) {
+      errors.add(ToolException.failed(damage));
+    }
     for (String error : stored.defects()) {
-      errors.add(
-          new ToolException(
-              ToolException.FAILED, error + "; a start writes it again from the other file"));
+      errors.add(ToolException.failed(error + "; a start writes it again from the other file"));
     }
     for (NodeFolders shard : first.shards()) {
       errors.addAll(verify(shard));
@@ -107,12 +111,11 @@ public final class VerifyCommand implements Callable<Integer> {
               group.data()
                   + " is damaged: member.properties is missing; a started node gets this shard from the others";
           tools.print(group.title(List.of(Quoted.line(damage))));
-          yield List.of(new ToolException(ToolException.FAILED, damage));
+          yield List.of(ToolException.failed(damage));
         }
         yield List.of();
       }
-      case MemberVerifier.Result.Unusable(String reason) ->
-          List.of(new ToolException(ToolException.FAILED, reason));
+      case MemberVerifier.Result.Unusable(String reason) -> List.of(ToolException.failed(reason));
       case MemberVerifier.Result.Verified(MemberReport report) -> {
         if (group.shard() == 0 && report.damage().isEmpty()) {
           tools.print(absentShards(group, report.identity().nodeId()));
@@ -124,17 +127,19 @@ public final class VerifyCommand implements Callable<Integer> {
   }
 
   private static ToolException damage(NodeFolders group, MemberReport report) {
-    return new ToolException(
-        ToolException.FAILED,
-        group.data()
-            + " is damaged: "
-            + report.damage().getFirst()
-            + more(report.damage().size() - 1)
-            + (report.refusal() == null
-                ? "; a server would still start with it"
-                : "; a server would not start with it alone. Keep the files unless other members"
-                    + " serve; if it is refused even then, remove the node from its cluster, and let"
-                    + " it join with empty folders"));
+    return damage(
+        group.data(),
+        report.damage(),
+        report.refusal() == null
+            ? "; a server would still start with it"
+            : "; a server would not start with it alone. Keep the files unless other members"
+                + " serve; if it is refused even then, remove the node from its cluster, and let"
+                + " it join with empty folders");
+  }
+
+  private static ToolException damage(Path folder, List<String> damage, String advice) {
+    String more = damage.size() > 1 ? ", and " + (damage.size() - 1) + " more" : "";
+    return ToolException.failed(folder + " is damaged: " + damage.getFirst() + more + advice);
   }
 
   /** Returns a line for each shard in the shard map that this node has no files of. */
@@ -157,31 +162,18 @@ public final class VerifyCommand implements Callable<Integer> {
       result = Verifier.of(group.data(), group.keys(), progress);
     }
     switch (result) {
-      case Verifier.Result.Unusable(String reason) ->
-          throw new ToolException(ToolException.FAILED, reason);
+      case Verifier.Result.Unusable(String reason) -> throw ToolException.failed(reason);
       case Verifier.Result.Verified(FolderReport report) -> {
         tools.print(group.title(ReportText.of(report)));
         if (!report.isSound()) {
-          throw new ToolException(ToolException.FAILED, damage(report));
+          throw damage(
+              dataDir,
+              report.damage(),
+              report.start() instanceof FolderReport.Start.Proceeds
+                  ? "; a server would still start with it: start one, and take a backup"
+                  : "; a server would not start with it: restore a backup into a new folder");
         }
       }
     }
-  }
-
-  private String damage(FolderReport report) {
-    return dataDir
-        + " is damaged: "
-        + report.damage().getFirst()
-        + more(report.damage().size() - 1)
-        + switch (report.start()) {
-          case FolderReport.Start.Proceeds _ ->
-              "; a server would still start with it: start one, and take a backup";
-          case FolderReport.Start.Refuses _ ->
-              "; a server would not start with it: restore a backup into a new folder";
-        };
-  }
-
-  private static String more(int more) {
-    return more > 0 ? ", and " + more + " more" : "";
   }
 }

@@ -1,13 +1,8 @@
-package io.raftkv.adapters.storage.offline.restore;
+package io.raftkv.adapters.storage.directory;
 
-import io.raftkv.adapters.storage.disk.AtomicReplace;
-import io.raftkv.adapters.storage.disk.NioFolder;
-import io.raftkv.adapters.storage.recovery.DataFolderNames;
 import java.io.IOException;
-import java.io.Reader;
+import java.io.StringReader;
 import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Properties;
@@ -23,22 +18,29 @@ import org.jspecify.annotations.Nullable;
  * @param members the addresses of the initial members, by name; empty if the settings name them
  * @param origin tells etcd's cluster from others with the same data; empty in earlier versions
  * @param hasServed whether the node has served, and has marked the files of etcd beside its own
+ * @param peers where etcd may still run; none once the node has served, and in earlier versions
  */
-record ConversionMark(
-    long index, String fingerprint, Map<String, String> members, String origin, boolean hasServed) {
-  static final ConversionMark BEGUN = new ConversionMark(0, "", Map.of(), "", false);
+public record ConversionMark(
+    long index,
+    String fingerprint,
+    Map<String, String> members,
+    String origin,
+    boolean hasServed,
+    EtcdPeers peers) {
+  public static final ConversionMark BEGUN =
+      new ConversionMark(0, "", Map.of(), "", false, EtcdPeers.NONE);
 
   private static final String MEMBER = "member.";
 
   /** Returns the mark of a data folder, or null if it has none. */
   static @Nullable ConversionMark of(Path dataFolder) throws IOException {
-    Path file = dataFolder.resolve(DataFolderNames.CONVERSION);
-    if (!Files.exists(file)) {
+    Path file = dataFolder.resolve(DataDirectory.CONVERSION);
+    if (!DataDirectory.has(DataDirectory.namesIn(dataFolder), DataDirectory.CONVERSION)) {
       return null;
     }
-    try (Reader in = Files.newBufferedReader(file)) {
+    try {
       Properties lines = new Properties();
-      lines.load(in);
+      lines.load(new StringReader(MarkerFile.read(file, "")));
       Map<String, String> members = new TreeMap<>();
       for (String name : lines.stringPropertyNames()) {
         if (name.startsWith(MEMBER)) {
@@ -50,30 +52,32 @@ record ConversionMark(
           lines.getProperty("fingerprint", ""),
           members,
           lines.getProperty("origin", ""),
-          Boolean.parseBoolean(lines.getProperty("served")));
+          Boolean.parseBoolean(lines.getProperty("served")),
+          EtcdPeers.parse(lines.getProperty("peers", EtcdPeers.NONE.text())));
     } catch (IllegalArgumentException e) {
       throw new IOException(file + " is damaged", e);
     }
   }
 
-  boolean isComplete() {
+  public ConversionMark withoutPeers(boolean served) {
+    return new ConversionMark(index, fingerprint, members, origin, served, EtcdPeers.NONE);
+  }
+
+  public boolean isComplete() {
     return index > 0;
   }
 
   /** Replaces the mark of the data folder, atomically and durably. */
-  void write(Path dataFolder) throws IOException {
+  public void write(Path dataFolder) throws IOException {
     Properties lines = new Properties();
     lines.setProperty("index", Long.toString(index));
     lines.setProperty("fingerprint", fingerprint);
     lines.setProperty("origin", origin);
     lines.setProperty("served", Boolean.toString(hasServed));
+    lines.setProperty("peers", peers.text());
     members.forEach((name, address) -> lines.setProperty(MEMBER + name, address));
     StringWriter text = new StringWriter();
     lines.store(text, "Written by raftkv convert");
-    AtomicReplace.write(
-        NioFolder.at(dataFolder),
-        DataFolderNames.CONVERSION,
-        DataFolderNames.CONVERSION + ".tmp",
-        file -> file.write(StandardCharsets.UTF_8.encode(text.toString()), 0));
+    MarkerFile.write(dataFolder, DataDirectory.CONVERSION, "", text.toString());
   }
 }
