@@ -293,7 +293,9 @@ final class ConvertTest {
     Map<String, String> members = conversion("first").initialMembers();
     assertEquals(Set.of("m1", "m2", "m3"), members.keySet());
     assertEquals(members, conversion("third").initialMembers());
-    assertEquals(conversion("first").origin(), conversion("third").origin());
+    assertEquals(
+        conversion("first").found().seedMark().origin(),
+        conversion("third").found().seedMark().origin());
     assertEquals(Set.copyOf(members.values()), conversion("first").etcdPeers().all());
   }
 

@@ -198,6 +198,9 @@ final class EtcdStartTest {
     Path later = create("behind/member/snap/raftkv/snapshots/snapshot-00000000000000000099.rkv");
     assertRefused("both etcd and RaftKV", "behind");
     Files.delete(later);
+    Path flushed = Files.writeString(log.resolveSibling("flushed"), "damaged");
+    assertRefused("both etcd and RaftKV", "behind", FORCE);
+    Files.delete(flushed);
     Files.delete(log); // it may be on a disk that is not mounted
     assertRefused("both etcd and RaftKV", "behind", FORCE);
   }

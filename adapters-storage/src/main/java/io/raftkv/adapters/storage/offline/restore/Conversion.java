@@ -151,7 +151,8 @@ public final class Conversion {
         && (member.identity() == null
             || member.isNew()
             || (member.read(Long.MAX_VALUE, _ -> {}) instanceof OfflineMember.Log.Sound log
-                && log.last() < log.first()));
+                && log.last() < log.first()
+                && log.acknowledged() <= found.mark().index()));
   }
 
   /** Removes the identity and the empty log of a node that {@link #isDisposable}. */
