@@ -35,9 +35,11 @@ import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Checks with japicmp that programs written for the kept {@link PublicApi} still link and compile.
+ * Checks with japicmp that programs written for each kept {@link PublicApi} still link and compile.
  * {@code keep-api.sh} keeps the API of another commit.
  */
 final class CompatibilityTest {
@@ -49,11 +51,17 @@ final class CompatibilityTest {
 
   @TempDir Path folder;
 
-  @Test
-  void publicTypesOnlyGainMembers() throws IOException {
+  static List<Path> releases() throws IOException {
+    try (Stream<Path> kept = Files.list(KEPT)) {
+      return kept.toList();
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void publicTypesOnlyGainMembers(Path release) throws IOException {
     Path before = folder.resolve("before.jar");
-    try (Stream<Path> kept = Files.list(KEPT);
-        InputStream in = new GZIPInputStream(Files.newInputStream(kept.findAny().orElseThrow()))) {
+    try (InputStream in = new GZIPInputStream(Files.newInputStream(release))) {
       Files.copy(in, before);
     }
     Path now = folder.resolve("now.jar");
