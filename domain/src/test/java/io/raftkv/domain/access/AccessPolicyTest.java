@@ -11,6 +11,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.CommandPolicy;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import java.util.List;
@@ -154,6 +156,9 @@ final class AccessPolicyTest {
             new AccessChange.SetPassword(other.id(), "h", AccessChange.SetPassword.ANY_EPOCH, 1),
             new AccessChange.AddRole(new NamedRole("app", List.of())),
             new AccessChange.DeleteRole("app"),
+            new AccessChange.GrantPermission(
+                "app", new Permission(Permission.Type.READ, KeyRange.ALL)),
+            new AccessChange.RevokePermission("app", KeyRange.ALL),
             new AccessChange.GrantRole(other.id(), NamedRole.ROOT, 1),
             new AccessChange.RevokeRole(writer.id(), "app", 1),
             new AccessChange.EnableAuth(Access.AUTH_ENABLED),
@@ -186,5 +191,21 @@ final class AccessPolicyTest {
     assertInstanceOf(
         Decision.Denied.class,
         AccessPolicy.decide(admin, new AccessChange.RecordKeyUse(List.of()), authState));
+  }
+
+  @Test
+  void onlyItsOwnerAndAdminsSeeAnApiKey() {
+    ApiKey key = apiKey(10, writer, Role.READ, "app/");
+    assertEquals(Decision.ALLOWED, AccessPolicy.decideShow(writer.id(), scoped.rights(), key));
+    assertEquals(Decision.ALLOWED, AccessPolicy.decideShow(admin.userId(), admin.rights(), key));
+    assertDenied(Denial.OWNER, AccessPolicy.decideShow(other.id(), scoped.rights(), key));
+  }
+
+  @Test
+  void deniesTheCommandsThatOnlyNodesSend() {
+    Command reset = new Command.ChangeAccess(new AccessChange.ResetAdmin(Access.ADMIN));
+    for (Command command : List.of(reset, new Command.SetStoreId(7))) {
+      assertDenied(Denial.ROLE, CommandPolicy.decide(admin, command, authState, _ -> List.of()));
+    }
   }
 }

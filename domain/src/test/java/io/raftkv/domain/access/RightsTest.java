@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.key.ShortKeys;
 import java.util.ArrayList;
 import java.util.List;
@@ -103,5 +104,28 @@ final class RightsTest {
 
   private static boolean isAllowed(Principal caller, Action action, Key key) {
     return AccessPolicy.decide(caller.rights(), action, key) instanceof Decision.Allowed;
+  }
+
+  @Test
+  void permissionsTellReadingFromWriting() {
+    KeyRange read = KeyRange.of(Key.of("a"));
+    KeyRange both = KeyRange.of(Key.of("b"));
+    KeyRange written = KeyRange.of(Key.of("c"));
+    KeyRanges readable = new KeyRanges(List.of(read, both));
+    KeyRanges writable = new KeyRanges(List.of(both, written));
+
+    assertEquals(
+        List.of(Permission.Type.READ, Permission.Type.READ_WRITE, Permission.Type.WRITE),
+        new Rights(Role.WRITE, readable, writable)
+            .permissions().stream().map(Permission::type).toList());
+  }
+
+  @Test
+  void aStoredPermissionKeepsItsType() {
+    var types = List.of(Permission.Type.READ, Permission.Type.WRITE, Permission.Type.READ_WRITE);
+    for (int number = 1; number <= 3; number++) {
+      assertEquals(types.get(number - 1), Permission.Type.of(number));
+      assertEquals(number, types.get(number - 1).number());
+    }
   }
 }

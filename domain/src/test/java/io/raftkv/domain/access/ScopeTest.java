@@ -2,6 +2,7 @@ package io.raftkv.domain.access;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRanges;
@@ -71,5 +72,13 @@ final class ScopeTest {
     assertEquals(
         Scope.of(List.of(Key.of("app/"))),
         Scope.of(List.of(Key.of("app/x"), Key.of("app/"), Key.of("app/"))));
+  }
+
+  @Test
+  void aRootConfinesThePrefixesAndOutlastsAnIntersection() {
+    Key root = Key.of("a/");
+    assertThrows(IllegalArgumentException.class, () -> new Scope(List.of(Key.of("b/")), root));
+    assertEquals(root, Scope.rootedAt(root).and(Access.scope("a/x")).root());
+    assertEquals(root, Access.scope("a/x").and(Scope.rootedAt(root)).root());
   }
 }
