@@ -26,7 +26,7 @@ SEEDED = $(MVN) -q test -am -Draftkv.quiet=false -Dsurefire.failIfNoSpecifiedTes
 	test-chaos-shards test-long test-operator test-recipes test-upgrade bench-shards bench-shards-quick bench-encryption \
 	bench-grpc bench-grpc-quick bench-etcd bench-etcd-quick bench-goals bench-goals-quick test-coverage \
 	test-operations certs raft-cluster raft-cluster-stop docker-up docker-down dist packages lint verify fix clean \
-	build-server build-cli install test-race release test-etcd-suites
+	build-server build-cli install test-race release test-etcd-suites test-mutations
 
 build:              ## build bin/kvstore, bin/kvcli and bin/raftkv, if a source has changed
 	$(MVN) -q -Prun -Draftkv.flags=--version
@@ -48,6 +48,9 @@ test-rest:          ## run the other tests of CI, with all slices or SLICE=n; as
 test-integration: verify test-rest  ## both
 test-race:          ## run the tests of races between threads, under a model checker
 	$(MVN) test -pl architecture-tests/races -am -Dtest='*RaceTest' -Dsurefire.failIfNoSpecifiedTests=false
+test-mutations:     ## list the faults in deciding classes that no quick test notices: SUBJECT=votes; see docs/hacking.md
+	$(MVN) -q process-test-classes -pl adapters-raft,adapters-storage -am
+	@MVN="$(MVN)" architecture-tests/mutations/run.sh $(SUBJECT)
 simulate:           ## draw new seeds for both simulations and the fuzzers: MINUTES=60; see docs/simulation.md
 	$(SEEDED) -pl architecture-tests/simulation,architecture-tests/system -Dtest=ClusterSimulationTest,RaftSimulationTest \
 	  -Dslow.jit=-XX:+TieredCompilation -Draftkv.seconds=$$((60 * $(MINUTES)))
