@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds all files of a release into target/release, and publishes nothing. Needs Linux, for the packages. CACHES=no
-# leaves out the AOT caches, which need minutes of load.
+# leaves out the AOT caches, which need minutes of load. PACKAGES=no leaves out the files with a Java runtime.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 JAVA=
@@ -28,8 +28,10 @@ pack() { tar -C "$(dirname "$1")" --owner=0 --group=0 -czf "$out/$2" "$(basename
 pack "bootstrap/target/dist/$name" "$name.tar.gz"
 pack "deploy/operator/target/dist/raftkv-operator-$version" "raftkv-operator-$version.tar.gz"
 pack $chart "raftkv-$(sed -n 's/^version: //p' $chart/Chart.yaml).tgz"
-deploy/packages/build.sh
-cp bootstrap/target/packages/raftkv* "$out"
+if [ "${PACKAGES:-yes}" = yes ]; then
+  deploy/packages/build.sh
+  cp bootstrap/target/packages/raftkv* "$out"
+fi
 
 sums=$(cd "$out" && find . -type f -printf '%P\0' | sort -z | xargs -0 sha256sum)
 echo "$sums" >"$out/SHA256SUMS"

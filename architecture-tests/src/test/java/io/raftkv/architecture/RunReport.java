@@ -37,10 +37,19 @@ final class RunReport {
   private static final int LINE_CHARS_MAX = 120;
   private static final int OUTPUT_LINES_MAX = 60;
 
+  /** The cases that every complete run includes, whatever {@code .mvn/slices.txt} says. */
+  static final List<String> REQUIRED =
+      List.of(
+          "GuaranteesIT.aPartitionCausesNoStaleReadAndNoLostWrite",
+          "GuaranteesIT.aFailoverLosesNoWrite",
+          "GuaranteesIT.anUpgradeFromTheLastReleaseLosesNoWrite",
+          "GuaranteesIT.everyNodeLimitsAndRevokesAccess");
+
   private final String core;
   private final String slow;
   private final Set<String> expected = new TreeSet<>();
   private final Set<String> ran = new HashSet<>();
+  private final Set<String> lacking = new TreeSet<>(REQUIRED);
   private final Map<String, Set<String>> skippedByReason = new TreeMap<>();
   private final Map<String, Double> seconds = new HashMap<>();
   private final List<String> outputOfFailures = new ArrayList<>();
@@ -90,6 +99,7 @@ final class RunReport {
     String slice = arguments[arguments.length - 1].replace("--slice=", "");
     if (complete && !report.isComplete(slice)) {
       System.out.println("This run may leave out only what .mvn/slices.txt gives to other runs.");
+      report.lacking.forEach(name -> System.out.println(name + " must run, and be in no slice."));
       System.exit(1);
     }
   }
@@ -97,6 +107,7 @@ final class RunReport {
   /** Returns whether every test ran, except those of other slices and of other targets of make. */
   boolean isComplete(String slice) {
     return skippedByReason.isEmpty()
+        && lacking.isEmpty()
         && expected.stream()
             .filter(c -> !ran.contains(c))
             .map(c -> slices.getOrDefault(simple(c), slice))
@@ -170,6 +181,9 @@ final class RunReport {
       String method = test.getAttribute("name").replaceAll("[(\\[{].*", "");
       String name = simple(owner) + (method.isEmpty() ? "" : "." + method);
       ran.add(owner);
+      if (!slices.containsKey(simple(owner))) {
+        lacking.remove(name);
+      }
       for (Element skipped : elements(test, "skipped")) {
         String why = firstLine(skipped).replaceFirst("^(\\S+Exception: |Assumption failed: )+", "");
         skippedByReason.computeIfAbsent("Skipped: " + why, _ -> new TreeSet<>()).add(name);

@@ -31,6 +31,20 @@ final class RunReportTest {
     write("m/src/test/java/p/BaseTest.java", "abstract class BaseTest {}");
     report("UnitTest", 1, "");
     report("CoreIT", 30, "");
+    reportCases(RunReport.REQUIRED);
+  }
+
+  @Test
+  void aRequiredCaseMayNeitherBeMissingNorInASlice() throws IOException {
+    report("LongIT", 60, "");
+    reportCases(RunReport.REQUIRED.subList(1, 4));
+    assertFalse(new RunReport(root, START).isComplete("1"));
+
+    reportCases(RunReport.REQUIRED);
+    assertTrue(new RunReport(root, START).isComplete("1"));
+
+    write(".mvn/slices.txt", "1 GuaranteesIT\n2 SlicedIT LongRecipesIT");
+    assertFalse(new RunReport(root, START).isComplete("1"));
   }
 
   @Test
@@ -72,6 +86,7 @@ final class RunReportTest {
         The slowest classes:
             60 s  LongIT
             30 s  CoreIT
+            20 s  GuaranteesIT
              1 s  UnitTest\
         """,
         String.join("\n", report.slowest()));
@@ -101,6 +116,14 @@ final class RunReportTest {
         </testsuite>
         """
             .formatted(name, seconds, outcome));
+  }
+
+  private void reportCases(List<String> cases) throws IOException {
+    StringBuilder xml = new StringBuilder("<testsuite name='p.GuaranteesIT' time='20'>");
+    for (String name : cases) {
+      xml.append(name.replaceFirst("(.*)\\.(.*)", "<testcase classname='p.$1' name='$2'/>"));
+    }
+    write("m/target/failsafe-reports/TEST-p.GuaranteesIT.xml", xml + "</testsuite>");
   }
 
   private Path write(String name, String text) throws IOException {

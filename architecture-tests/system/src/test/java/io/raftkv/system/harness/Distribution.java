@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  */
 public final class Distribution {
   /** The distribution's folder. */
-  public static final Path FOLDER = find(Path.of("../.."));
+  public static final Path FOLDER = find();
 
   private static final Path LIB = FOLDER.resolve("lib");
 
@@ -82,9 +82,8 @@ public final class Distribution {
     return new ArrayList<>(List.of("/usr/bin/env", home, FOLDER.resolve("bin/kvcli").toString()));
   }
 
-  /** Returns the folder of the distribution that was built in a tree of sources. */
-  public static Path find(Path sources) {
-    Path parent = sources.resolve("bootstrap/target/dist").toAbsolutePath().normalize();
+  private static Path find() {
+    Path parent = Path.of("../../bootstrap/target/dist").toAbsolutePath().normalize();
     try (Stream<Path> folders = Files.list(parent)) {
       return folders.filter(Files::isDirectory).findFirst().orElseThrow();
     } catch (IOException e) {

@@ -1,45 +1,33 @@
 package io.raftkv.system.upgrade;
 
-import io.raftkv.system.harness.Distribution;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The distribution of an earlier commit, built once from git's history into {@code target}. */
-final class EarlierBuild {
-  private static final String SCRIPT =
-      """
-      set -e
-      git -C ../.. archive --output="$1/sources.tar" "$0"
-      cd "$1"
-      tar -xf sources.tar
-      # Releases up to 0.2.0 run their linters in the compiler. They take long, and change no class.
-      sed -i '/-Xplugin:ErrorProne/d' pom.xml
-      mvn=$(command -v mvn || echo ./mvnw)
-      "$mvn" -B -q package -Dmaven.test.skip -pl bootstrap -am
-      touch built
-      """;
-
+/** The distribution of an earlier commit, which {@code earlier-build.sh} builds once. */
+public final class EarlierBuild {
   private EarlierBuild() {}
 
+  /** Returns the commit of the last release. */
+  public static String lastRelease() throws IOException {
+    return Files.readString(Path.of("../../.mvn/released")).strip();
+  }
+
   /** Returns the folder of the commit's distribution. */
-  static Path of(String commit) throws IOException, InterruptedException {
-    Path sources = Path.of("target", "earlier", commit).toAbsolutePath();
-    if (!Files.exists(sources.resolve("built"))) {
-      Path log = Files.createDirectories(sources).resolve("build.log");
-      Process build =
-          new ProcessBuilder("sh", "-c", SCRIPT, commit, sources.toString())
-              .redirectErrorStream(true)
-              .redirectOutput(log.toFile())
-              .start();
-      try {
-        if (build.waitFor() != 0) {
-          throw new IOException("cannot build " + commit + ":\n" + Files.readString(log));
-        }
-      } finally {
-        build.destroy();
+  public static Path of(String commit) throws IOException, InterruptedException {
+    Path log = Files.createTempFile("earlier-build", ".log");
+    Process build =
+        new ProcessBuilder("../earlier-build.sh", commit).redirectError(log.toFile()).start();
+    try {
+      if (build.waitFor() != 0) {
+        throw new IOException("cannot build " + commit + ":\n" + Files.readString(log));
       }
+      return Path.of(new String(build.getInputStream().readAllBytes(), UTF_8).strip());
+    } finally {
+      build.destroy();
+      Files.delete(log);
     }
-    return Distribution.find(sources);
   }
 }

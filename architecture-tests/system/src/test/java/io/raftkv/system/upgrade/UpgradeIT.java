@@ -36,23 +36,26 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Upgrades a cluster of an earlier release, with shards and under load, node by node. Each shard is
+ * Upgrades a cluster of the last release, with shards and under load, node by node. Each shard is
  * on three of the five nodes, so nodes of both versions send each other requests about shards. The
  * system property {@code raftkv.upgrade.from} names another commit to begin with.
  */
 @Isolated // five nodes under load need the whole machine
-final class UpgradeIT {
-  private static final String FROM = System.getProperty("raftkv.upgrade.from", "0b3e1391");
+class UpgradeIT {
   private static final List<String> PREFIXES = List.of("a-", "b-", "c-");
 
   @RegisterExtension final Clusters clusters = new Clusters();
 
   private int serial;
 
+  String from() throws IOException {
+    return System.getProperty("raftkv.upgrade.from", EarlierBuild.lastRelease());
+  }
+
   @Test
   @Timeout(value = 30, unit = TimeUnit.MINUTES) // includes the build
   void everyMixOfVersionsServesAndNoWriteIsLost() throws Exception {
-    Path earlier = EarlierBuild.of(FROM);
+    Path earlier = EarlierBuild.of(from());
     // As docs/upgrades.md says: an earlier release accepts a leadership while it stops.
     ClusterProcesses cluster =
         clusters.open(
@@ -94,7 +97,7 @@ final class UpgradeIT {
     }
 
     BankHistory history = bank.finish();
-    System.out.println("an upgrade from " + FROM + " under " + load + "; " + history);
+    System.out.println("an upgrade from " + from() + " under " + load + "; " + history);
     assertEquals(List.of(), history.violations());
     assertEquals(List.of(), load.badReads());
     assertEquals(List.of(), load.unknownWrites());
