@@ -105,6 +105,7 @@ public final class VoteRecovery {
       PeerStatus leader = reports.recent(name);
       if (leader != null
           && leader.role().equals(Leadership.LEADER)
+          && leader.lastLogTerm() >= 0 // else its log may be longer than it reports
           && info.members().isQuorum(member -> isInTerm(member, leader.term()))) {
         return new LogPosition(leader.term(), leader.lastLogIndex());
       }

@@ -74,6 +74,8 @@ final class FlushMarkTest {
       assertEquals(at(2, 9), missing(2, 8));
       assertEquals(LogPosition.NONE, missing(2, 9));
       assertEquals(LogPosition.NONE, missing(2, 10)); // on disk, but not yet in the mark
+      mark.lower(at(3, 4));
+      assertEquals(LogPosition.NONE, missing(2, 4));
     }
   }
 

@@ -1,12 +1,42 @@
 package io.raftkv.adapters.raft.message;
 
+import io.raftkv.adapters.raft.log.LogPosition;
+import io.raftkv.adapters.raft.member.Incarnation;
+import io.raftkv.adapters.raft.member.Release;
 import io.raftkv.application.api.admin.NodeCondition;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Variants of a status report. */
 public final class PeerStatuses {
   private PeerStatuses() {}
+
+  /** Returns the report of a node in term 3, whose log ends there and names these members. */
+  public static PeerStatus of(
+      String name, UUID cluster, String role, LogPosition end, List<String> members) {
+    return new PeerStatus(
+        name,
+        new Release("1", 9),
+        cluster,
+        Incarnation.initial(cluster),
+        true,
+        name + ":1",
+        AdvertisedAddresses.NONE,
+        role,
+        3,
+        end.index(),
+        0,
+        0,
+        members.size(),
+        members,
+        "",
+        List.of(),
+        0,
+        end.term(),
+        null,
+        List.of());
+  }
 
   /** Returns the same report with this condition. */
   public static PeerStatus with(PeerStatus report, NodeCondition condition) {

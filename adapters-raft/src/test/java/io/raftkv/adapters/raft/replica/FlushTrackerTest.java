@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verify;
+import static org.mockito.Mockito.verifyNoInteractions;
 import static org.mockito.Mockito.when;
 
 import io.raftkv.adapters.raft.log.FlushMark;
@@ -70,5 +71,21 @@ final class FlushTrackerTest {
             IOException.class,
             () -> transport.requestVote(RequestVoteRequestProto.getDefaultInstance()));
     assertTrue(String.valueOf(refused.getMessage()).contains("asks for no votes"));
+  }
+
+  @Test
+  void aFlushIsMarkedOnlyOnceItIsSynced() throws IOException {
+    var _ = tracker.flush(10);
+    verifyNoInteractions(mark);
+    tracker.synced(1);
+    verify(mark).flushed(new LogPosition(0, 10));
+  }
+
+  @Test
+  void aSecondCutMayBeTheLowerOne() throws IOException {
+    var _ = tracker.truncate(8);
+    var _ = tracker.truncate(6);
+    tracker.truncating();
+    verify(mark).lower(new LogPosition(0, 5));
   }
 }

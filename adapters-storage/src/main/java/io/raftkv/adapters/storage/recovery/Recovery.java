@@ -118,7 +118,7 @@ public final class Recovery {
     Result result = replay(segments.subList(first, segments.size()), base, marked);
     if (result instanceof Result.Recovered found
         && (found.end() == null || found.end().dirtyBytes() > 0)
-        && DurableMark.firstBadSlot(log) >= 0) {
+        && DurableMark.firstBadSlot(log, found.end() != null) >= 0) {
       return refused(
           "%s is damaged, and the log may have lost acknowledged entries after entry %d (removing that file gives them up)"
               .formatted(log.describe(DurableMark.NAME), found.lastIndex()));

@@ -65,6 +65,15 @@ public final class DurableMark implements AutoCloseable {
    *     slot
    */
   public static long firstBadSlot(Folder folder) throws IOException {
+    return firstBadSlot(folder, false);
+  }
+
+  /**
+   * Works as {@link #firstBadSlot(Folder)}.
+   *
+   * @param countsZeros whether zeros are damage. Before 1.2.0, a slot had them until its first use
+   */
+  public static long firstBadSlot(Folder folder, boolean countsZeros) throws IOException {
     if (!folder.list().contains(NAME)) {
       return -1;
     }
@@ -73,7 +82,7 @@ public final class DurableMark implements AutoCloseable {
         ByteBuffer bytes = readSlot(file, slot);
         int used = bytes.position();
         if (used < SLOT_BYTES
-            || (!isValid(bytes) && !RecordFormat.isZero(bytes.clear(), 0, used))) {
+            || (!isValid(bytes) && (countsZeros || !RecordFormat.isZero(bytes.clear(), 0, used)))) {
           return (long) slot * SLOT_BYTES;
         }
       }
@@ -106,7 +115,8 @@ public final class DurableMark implements AutoCloseable {
   /** Opens the folder's mark, and creates the mark if it is missing. */
   public static DurableMark open(Folder folder) throws IOException {
     if (!folder.list().contains(NAME)) {
-      ByteBuffer unused = ByteBuffer.allocate(SLOTS * SLOT_BYTES);
+      ByteBuffer unused =
+          ByteBuffer.allocate(SLOTS * SLOT_BYTES).put(slotOf(0)).put(slotOf(0)).flip();
       AtomicReplace.write(folder, NAME, NAME + ".tmp", file -> file.write(unused, 0));
     }
     DiskFile file = folder.open(NAME);
@@ -119,12 +129,14 @@ public final class DurableMark implements AutoCloseable {
     return marked;
   }
 
+  private static ByteBuffer slotOf(long index) {
+    ByteBuffer bytes = ByteBuffer.allocate(SLOT_BYTES).putLong(MAGIC).putLong(index);
+    return bytes.putInt(RecordFormat.crc(bytes, 0, COVERED_BYTES)).clear();
+  }
+
   /** Marks a later index, durably. */
   public void mark(long index) throws IOException {
-    ByteBuffer bytes = ByteBuffer.allocate(SLOT_BYTES);
-    bytes.putLong(MAGIC).putLong(index);
-    bytes.putInt(RecordFormat.crc(bytes, 0, COVERED_BYTES));
-    file.write(bytes.clear(), (long) slot * SLOT_BYTES);
+    file.write(slotOf(index), (long) slot * SLOT_BYTES);
     file.sync();
     marked = index;
     slot = (slot + 1) % SLOTS;

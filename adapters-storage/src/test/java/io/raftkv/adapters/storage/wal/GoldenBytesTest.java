@@ -239,10 +239,13 @@ final class GoldenBytesTest {
   @Test
   void markIsWrittenToTheSlotsInTurn() throws IOException, UnreadableBytesException {
     try (DurableMark mark = DurableMark.open(disk.folder("wal"))) {
-      assertBytes(new byte[1024], file("durable.mark"));
+      assertEquals(0, DurableMark.read(disk.folder("wal")));
+      assertEquals(-1, DurableMark.firstBadSlot(disk.folder("wal"), true));
+      byte[] unused = Arrays.copyOf(file("durable.mark"), 512);
       mark.mark(258);
-      assertBytes(concat(Arrays.copyOf(MARK, 512), new byte[512]), file("durable.mark"));
+      assertBytes(concat(Arrays.copyOf(MARK, 512), unused), file("durable.mark"));
       mark.mark(259);
+      assertEquals(259, mark.marked());
       assertBytes(MARK, file("durable.mark"));
     }
     disk.replace("wal", Map.of("durable.mark", MARK));

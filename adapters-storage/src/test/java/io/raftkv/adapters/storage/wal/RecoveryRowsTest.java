@@ -314,7 +314,7 @@ final class RecoveryRowsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 512, 1_024})
-  void row30RefusesADamagedMarkWithATornOrMissingEnd(int length) throws IOException {
+  void row35RefusesADamagedMarkWithATornOrMissingEnd(int length) throws IOException {
     marked(6, 7);
     flipMark(512 + 9);
     folder.file(
@@ -371,5 +371,18 @@ final class RecoveryRowsTest {
 
   private static IOException badDisk() {
     return new IOException("Input/output error");
+  }
+
+  @Test
+  void row35RefusesAZeroedMarkWithATornEnd() throws IOException {
+    marked(6, 7).file("wal", DurableMark.NAME, new byte[1_024]);
+    assertEquals(
+        -1, DurableMark.firstBadSlot(folder.disk.folder("wal")), "as in a new folder of 1.1.0");
+    byte[] torn = CraftedFolder.entries(1, 6).bytes();
+    torn[end() + 600] = 1;
+    folder
+        .segment(1, torn)
+        .assertRefused(
+            "wal/durable.mark is damaged, and the log may have lost acknowledged entries after entry 6 (removing that file gives them up)");
   }
 }
