@@ -144,17 +144,15 @@ public final class OfflineRaftMember implements OfflineMember {
     BatchReader reader = new BatchReader(codec, cipher, after, batches);
     return switch (reader.read(folder)) {
       case LogScan.Result.Damaged(String what) -> new Log.Damaged(what);
-      case LogScan.Result.Sound(long first, long last, long term) ->
-          new Log.Sound(folder.toString(), first, last, term, null, acknowledged);
-      case LogScan.Result.Torn(long first, long last, long term, Path segment, long length) ->
-          new Log.Sound(
-              folder.toString(),
-              first,
-              last,
-              term,
-              new Torn(segment.toString(), length, Files.size(segment) - length),
-              acknowledged);
+      case LogScan.Result.Sound(long first, long last, long term, var torn) ->
+          new Log.Sound(folder.toString(), first, last, term, measure(torn), acknowledged);
     };
+  }
+
+  private static @Nullable Torn measure(LogScan.@Nullable Torn torn) throws IOException {
+    return torn == null
+        ? null
+        : new Torn(torn.file().toString(), torn.length(), Files.size(torn.file()) - torn.length());
   }
 
   /**
@@ -169,8 +167,8 @@ public final class OfflineRaftMember implements OfflineMember {
       return folder + " holds no segments of a Raft log";
     }
     return switch (new BatchReader(codec, cipher, after, batches).read(folder)) {
-      case LogScan.Result.Sound _ -> null;
-      case LogScan.Result.Torn torn -> torn.file() + " cannot be read after entry " + torn.last();
+      case LogScan.Result.Sound(_, long last, _, var torn) ->
+          torn == null ? null : torn.file() + " cannot be read after entry " + last;
       case LogScan.Result.Damaged(String what) -> what;
     };
   }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.raft.options.StartMode;
 import io.raftkv.adapters.storage.directory.DataDirectory;
+import io.raftkv.adapters.storage.directory.EtcdPeers;
 import io.raftkv.adapters.storage.offline.restore.Conversion;
 import io.raftkv.bootstrap.config.ConfigOutcome;
 import io.raftkv.bootstrap.config.ConfigSource;
@@ -75,7 +76,7 @@ final class ConvertedStartTest {
     Path snapshots = Files.createDirectory(data.resolve("snapshots"));
     Files.createFile(snapshots.resolve("snapshot-00000000000000000007.rkv"));
     Map<String, String> members = Map.of("a", "127.0.0.1:23201", "b", "127.0.0.1:23202");
-    new Conversion(data).complete("", members, "1f,2e");
+    new Conversion(data).complete("", members, "1f,2e", EtcdPeers.NONE);
     StartMode configured = new StartMode.CreateAlone();
     assertEquals(new StartMode.CreateTogether(members, false, "1f,2e"), mode(node("a")));
     assertEquals(

@@ -39,7 +39,7 @@ final class LogPreparation {
       ConfigurationFile.setAside(log.folder());
     }
     long bytes = 0;
-    if (log.entries() instanceof LogScan.Result.Torn torn) {
+    if (log.entries() instanceof LogScan.Result.Sound(_, _, _, var torn) && torn != null) {
       bytes = Files.size(torn.file()) - torn.length();
       LogScan.cut(torn);
     }
@@ -70,7 +70,7 @@ final class LogPreparation {
           log.folder(),
           plan.end(),
           plan.required());
-    } else if (log.entries() instanceof LogScan.Result.Torn torn) {
+    } else if (log.entries() instanceof LogScan.Result.Sound(_, _, _, var torn) && torn != null) {
       LOG.warn("{}: cut off a write that was never acknowledged", torn.file());
     }
   }

@@ -18,7 +18,7 @@ import io.raftkv.adapters.raft.replica.Replica;
 import io.raftkv.adapters.raft.replica.ReplicaNetwork;
 import io.raftkv.adapters.raft.replica.ReplicaOptions;
 import io.raftkv.adapters.raft.replica.ReplicaPorts;
-import io.raftkv.adapters.raft.support.PrivateFolder;
+import io.raftkv.adapters.raft.support.DurableFiles;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.port.log.SnapshotStore;
 import io.raftkv.domain.hash.AppliedState;
@@ -114,7 +114,8 @@ public final class ReplicaSupervisor {
     if (with == null) {
       throw new IllegalStateException("not prepared");
     }
-    PrivateFolder.create(options.raftFolder()); // Ratis creates it later than the check needs it
+    // Ratis creates it later than the check needs it.
+    DurableFiles.createPrivateFolder(options.raftFolder());
     Replica replica =
         Replica.open(
             new ReplicaOptions(

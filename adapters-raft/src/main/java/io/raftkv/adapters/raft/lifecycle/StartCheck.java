@@ -8,6 +8,7 @@ import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.member.Member;
 import io.raftkv.adapters.raft.options.RaftOptions;
 import io.raftkv.adapters.raft.options.StartMode;
+import io.raftkv.application.port.log.OfflineMember;
 import io.raftkv.application.port.log.SnapshotStore;
 import io.raftkv.domain.hash.AppliedState;
 import java.nio.charset.StandardCharsets;
@@ -144,16 +145,10 @@ final class StartCheck {
   private static @Nullable String lostEntriesReason(StoredLog log, long covered) {
     return switch (log.entries()) {
       case LogScan.Result.Damaged(String what) -> what;
-      case LogScan.Result.Sound sound -> gapReason(log, covered, sound.first());
-      case LogScan.Result.Torn torn -> gapReason(log, covered, torn.first());
+      case LogScan.Result.Sound sound ->
+          OfflineMember.Log.gapReason(
+              "a snapshot", covered, log.folder().toString(), sound.first() - 1);
     };
-  }
-
-  private static @Nullable String gapReason(StoredLog log, long covered, long first) {
-    return first > covered + 1
-        ? "entries %d to %d are neither in a snapshot nor in %s"
-            .formatted(covered + 1, first - 1, log.folder())
-        : null;
   }
 
   /** Decides for a log that is sound up to its last entry, but may once have had more entries. */

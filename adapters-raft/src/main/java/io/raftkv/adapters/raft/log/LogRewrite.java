@@ -76,8 +76,8 @@ public final class LogRewrite {
   private @Nullable String rewrite(LogSegment segment)
       throws IOException, UnreadableBytesException {
     List<LogEntryProto> entries = new ArrayList<>();
-    LogScan.Result damaged = LogScan.read(segment, entries::add);
-    if (damaged instanceof LogScan.Result.Damaged(String what)) {
+    LogScan.Result read = LogScan.read(segment, entries::add);
+    if (read instanceof LogScan.Result.Damaged(String what)) {
       return what;
     }
     if (entries.stream().allMatch(this::isCurrent)) {
@@ -95,7 +95,7 @@ public final class LogRewrite {
       }
     }
     try {
-      write(temporary, entries, damaged instanceof LogScan.Result.Torn torn ? torn : null);
+      write(temporary, entries, read instanceof LogScan.Result.Sound sound ? sound.torn() : null);
       List<LogEntryProto> written = new ArrayList<>();
       var _ =
           LogScan.read(
@@ -120,7 +120,7 @@ public final class LogRewrite {
   }
 
   /** Writes a new segment. A torn end is copied, so that the start checks it as it always does. */
-  static void write(Path path, List<LogEntryProto> entries, LogScan.Result.@Nullable Torn torn)
+  static void write(Path path, List<LogEntryProto> entries, LogScan.@Nullable Torn torn)
       throws IOException {
     try (FileChannel file =
         FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {

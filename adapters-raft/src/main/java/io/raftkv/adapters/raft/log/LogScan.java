@@ -53,25 +53,25 @@ public final class LogScan {
   @FunctionalInterface
   interface Inspector extends Visitor {}
 
+  /**
+   * An end of the log that cannot be read. It is a write that was cut short, unless the {@link
+   * FlushMark} says that more was on disk.
+   *
+   * @param file the open segment
+   * @param length the number of sound bytes in the segment
+   */
+  public record Torn(Path file, long length) {}
+
   /** The result of a scan. */
   public sealed interface Result {
     /**
-     * The log is sound.
+     * The log is sound, except perhaps for its end.
      *
      * @param first the first entry; greater than the last if there are no entries
      * @param lastTerm the term of the last entry; 0 if there are no entries
+     * @param torn null if the end can be read
      */
-    record Sound(long first, long last, long lastTerm) implements Result {}
-
-    /**
-     * The end of the log cannot be read. It is a write that was cut short, unless the {@link
-     * FlushMark} says that more was on disk.
-     *
-     * @param lastTerm the term of the last sound entry; 0 if there is none
-     * @param file the open segment
-     * @param length the number of sound bytes in the segment
-     */
-    record Torn(long first, long last, long lastTerm, Path file, long length) implements Result {}
+    record Sound(long first, long last, long lastTerm, @Nullable Torn torn) implements Result {}
 
     /** The log is damaged. The text says how and where. */
     record Damaged(String what) implements Result {}
@@ -88,29 +88,23 @@ public final class LogScan {
 
   /** Scans the log without the segments that end with this entry or earlier. */
   Result runAfter(long index, Visitor visitor) throws IOException {
-    return run(
-        LogSegment.list(folder).stream().filter(segment -> !segment.endsBy(index)).toList(),
-        visitor);
-  }
-
-  Result run(Visitor visitor) throws IOException {
-    return run(LogSegment.list(folder), visitor);
-  }
-
-  private Result run(List<LogSegment> segments, Visitor visitor) throws IOException {
+    List<LogSegment> segments =
+        LogSegment.list(folder).stream().filter(segment -> !segment.endsBy(index)).toList();
     try (SegmentBuffer buffer = new SegmentBuffer()) {
       return run(segments, visitor, buffer);
     }
   }
 
+  Result run(Visitor visitor) throws IOException {
+    return runAfter(-1, visitor);
+  }
+
   private Result run(List<LogSegment> segments, Visitor visitor, SegmentBuffer buffer)
       throws IOException {
-    if (segments.isEmpty()) {
-      return new Result.Sound(0, -1, 0);
-    }
-    long first = segments.getFirst().first();
+    long first = segments.isEmpty() ? 0 : segments.getFirst().first();
     long next = first;
     long term = 0;
+    Torn torn = null;
     for (int i = 0; i < segments.size(); i++) {
       LogSegment segment = segments.get(i);
       boolean isLast = i == segments.size() - 1;
@@ -121,22 +115,19 @@ public final class LogScan {
       if (segment.open() && !isLast) {
         return new Result.Damaged(segment.file() + " was never closed, and others follow it");
       }
-      Cursor cursor = new Cursor(segment, buffer, term, visitor);
-      Result bad = cursor.read();
-      if (bad instanceof Result.Torn torn) {
-        return new Result.Torn(first, cursor.next - 1, cursor.term, torn.file(), torn.length());
+      Result read = new Cursor(segment, buffer, term, visitor).read();
+      if (!(read instanceof Result.Sound sound)) {
+        return read;
       }
-      if (bad != null) {
-        return bad;
-      }
-      next = cursor.next;
-      term = cursor.term;
+      next = sound.last() + 1;
+      term = sound.lastTerm();
+      torn = sound.torn();
       if (!segment.open() && next != segment.last() + 1) {
         return new Result.Damaged(
             segment.file() + " ends with entry " + (next - 1) + ", but its name says otherwise");
       }
     }
-    return new Result.Sound(first, next - 1, term);
+    return new Result.Sound(first, next - 1, term, torn);
   }
 
   /**
@@ -157,11 +148,11 @@ public final class LogScan {
   }
 
   /**
-   * Reads one segment. Returns what is wrong with it; null if it is sound.
+   * Reads one segment.
    *
    * @throws IOException if the file cannot be read
    */
-  static @Nullable Result read(LogSegment segment, Visitor visitor) throws IOException {
+  static Result read(LogSegment segment, Visitor visitor) throws IOException {
     try (SegmentBuffer buffer = new SegmentBuffer()) {
       return new Cursor(segment, buffer, 0, visitor).read();
     }
@@ -212,11 +203,10 @@ public final class LogScan {
       bytes = buffer.read(segment.file());
     }
 
-    /** Returns what is wrong with the segment; null if it is sound. */
-    @Nullable Result read() {
-      if (!hasHeader()) {
+    Result read() {
+      if (headerBytes() < HEADER.length) {
         return segment.open() && isZero(headerBytes())
-            ? new Result.Torn(0, 0, 0, segment.file(), 0)
+            ? sound(new Torn(segment.file(), 0))
             : damaged(0, "it does not begin with the header of a segment");
       }
       int position = HEADER.length;
@@ -230,7 +220,7 @@ public final class LogScan {
         next++;
         position = entry.end();
       }
-      return isZero(position) ? null : unreadable(position);
+      return isZero(position) ? sound(null) : unreadable(position);
     }
 
     LogPosition lastReadable() {
@@ -245,8 +235,8 @@ public final class LogScan {
       return last;
     }
 
-    private boolean hasHeader() {
-      return headerBytes() == HEADER.length;
+    private Result sound(@Nullable Torn torn) {
+      return new Result.Sound(segment.first(), next - 1, term, torn);
     }
 
     private int headerBytes() {
@@ -269,7 +259,7 @@ public final class LogScan {
               "the entry there is damaged, and entry " + entry.proto().getIndex() + " follows it");
         }
       }
-      return new Result.Torn(0, 0, 0, segment.file(), position);
+      return sound(new Torn(segment.file(), position));
     }
 
     private Result damaged(int position, String what) {
@@ -340,7 +330,7 @@ public final class LogScan {
    *
    * @throws IOException if the file cannot be written
    */
-  public static void cut(Result.Torn torn) throws IOException {
+  public static void cut(Torn torn) throws IOException {
     if (torn.length() == 0) {
       FileUtils.delete(torn.file()); // its header is incomplete
     } else {

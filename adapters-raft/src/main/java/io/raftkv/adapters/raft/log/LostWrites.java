@@ -1,7 +1,6 @@
 package io.raftkv.adapters.raft.log;
 
 import io.raftkv.adapters.raft.support.DurableFiles;
-import io.raftkv.adapters.raft.support.PrivateFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -51,7 +50,7 @@ public final class LostWrites {
     Path kept = folder.resolve(group.isEmpty() ? name : group + "-" + name);
     if (!Files.exists(kept)) {
       Path aside = folder.resolve(UNFINISHED);
-      PrivateFolder.create(folder);
+      DurableFiles.createPrivateFolder(folder);
       FileUtils.deleteFully(aside);
       Files.createDirectory(aside);
       for (LogSegment segment : LogSegment.list(log)) {

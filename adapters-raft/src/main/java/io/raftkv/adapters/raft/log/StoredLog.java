@@ -50,11 +50,9 @@ public record StoredLog(
       entries = scan.runAfter(covered, (LogScan.Inspector) members::compare);
     }
     LogPosition last =
-        switch (entries) {
-          case LogScan.Result.Sound sound -> new LogPosition(sound.lastTerm(), sound.last());
-          case LogScan.Result.Torn torn -> new LogPosition(torn.lastTerm(), torn.last());
-          case LogScan.Result.Damaged _ -> scan.lastEntry();
-        };
+        entries instanceof LogScan.Result.Sound sound
+            ? new LogPosition(sound.lastTerm(), sound.last())
+            : scan.lastEntry();
     Stored<FlushMark.Content> mark = FlushMark.read(FlushMark.group(folder));
     if (mark instanceof Stored.Absent && expectsMark && (!member.pending() || last.index() >= 0)) {
       mark = new Stored.Damaged<>(folder.resolveSibling(FlushMark.NAME) + " is missing");
@@ -86,7 +84,8 @@ public record StoredLog(
     return member.pending()
         && vote instanceof Stored.Absent
         && members instanceof Stored.Absent
-        && entries instanceof LogScan.Result.Sound
+        && entries instanceof LogScan.Result.Sound sound
+        && sound.torn() == null
         && last.index() < 0
         && acknowledged() < 0;
   }

@@ -4,15 +4,30 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
 
-/** Renames files and syncs folders, so that the changes survive a loss of power. */
+/** Creates folders, and renames and syncs files so that they survive a loss of power. */
 public final class DurableFiles {
   private DurableFiles() {}
+
+  /**
+   * Creates the folder and its parents for their owner alone. Existing ones keep their permissions.
+   */
+  public static void createPrivateFolder(Path folder) throws IOException {
+    if (FileSystems.getDefault().supportedFileAttributeViews().contains("posix")) {
+      Files.createDirectories(
+          folder,
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    } else {
+      Files.createDirectories(folder);
+    }
+  }
 
   /**
    * Renames a file or folder atomically within its folder, and then syncs that folder. The caller

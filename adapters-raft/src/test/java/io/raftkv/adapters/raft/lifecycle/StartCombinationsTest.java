@@ -54,8 +54,8 @@ final class StartCombinationsTest {
         return new LogScan.Result.Damaged("damaged");
       }
       return isTorn
-          ? new LogScan.Result.Torn(first, last, 2, LOG, 8)
-          : new LogScan.Result.Sound(first, last, 2);
+          ? new LogScan.Result.Sound(first, last, 2, new LogScan.Torn(LOG, 8))
+          : new LogScan.Result.Sound(first, last, 2, null);
     }
   }
 
@@ -219,7 +219,7 @@ final class StartCombinationsTest {
               new Stored.Absent<>(),
               new Stored.Absent<>(),
               false,
-              new LogScan.Result.Sound(0, -1, 0),
+              new LogScan.Result.Sound(0, -1, 0, null),
               null,
               LogPosition.NONE);
       var stored = new StoredReplica(log, List.of(), null, List.of());

@@ -3,6 +3,7 @@ package io.raftkv.adapters.raft.log;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -56,8 +57,9 @@ final class LogRewriteTest {
     byte[] torn = entries(0, InvertingCipher.NONE).bytes();
     Files.write(folder().resolve("log_inprogress_0"), Arrays.copyOf(torn, torn.length - 9));
     assertEquals(List.of(), new LogRewrite(folder(), FIRST).run());
-    assertEquals(
-        1, assertInstanceOf(LogScan.Result.Torn.class, new LogScan(folder()).run()).last());
+    var log = assertInstanceOf(LogScan.Result.Sound.class, new LogScan(folder()).run());
+    assertEquals(1, log.last());
+    assertNotNull(log.torn());
   }
 
   @Test

@@ -54,6 +54,11 @@ final class LogScanTest {
     return new LogScan(folder).run();
   }
 
+  private static LogScan.Torn assertTorn(LogScan.Result result) {
+    return assertInstanceOf(
+        LogScan.Torn.class, assertInstanceOf(LogScan.Result.Sound.class, result).torn());
+  }
+
   private static void assertDamaged(LogScan.Result result, String... parts) {
     String what = assertInstanceOf(LogScan.Result.Damaged.class, result).what();
     for (String part : parts) {
@@ -68,7 +73,7 @@ final class LogScanTest {
     write("log_inprogress_0", golden);
     List<String> seen = new ArrayList<>();
     assertEquals(
-        new LogScan.Result.Sound(0, 2, 1),
+        new LogScan.Result.Sound(0, 2, 1, null),
         new LogScan(folder)
             .run(
                 entry ->
@@ -83,16 +88,17 @@ final class LogScanTest {
 
   @Test
   void missingFolderOrSegmentsAreAnEmptyLog() throws IOException {
-    assertEquals(new LogScan.Result.Sound(0, -1, 0), scan());
-    assertEquals(new LogScan.Result.Sound(0, -1, 0), new LogScan(folder.resolve("nowhere")).run());
+    assertEquals(new LogScan.Result.Sound(0, -1, 0, null), scan());
+    assertEquals(
+        new LogScan.Result.Sound(0, -1, 0, null), new LogScan(folder.resolve("nowhere")).run());
     write("raft-meta", of("term=1"));
-    assertEquals(new LogScan.Result.Sound(0, -1, 0), scan());
+    assertEquals(new LogScan.Result.Sound(0, -1, 0, null), scan());
   }
 
   @Test
   void zerosAfterTheLastEntryAreIgnored() throws IOException {
     write("log_inprogress_0", golden().zeros(4096).bytes());
-    assertEquals(new LogScan.Result.Sound(0, 2, 1), scan());
+    assertEquals(new LogScan.Result.Sound(0, 2, 1, null), scan());
   }
 
   @Test
@@ -100,9 +106,9 @@ final class LogScanTest {
     write("log_0-2", golden().bytes());
     write("log_3-3", LogBytes.segment().batch(2, 3, of("c")).bytes());
     write("log_inprogress_4", LogBytes.segment().batch(2, 4, of("d")).bytes());
-    assertEquals(new LogScan.Result.Sound(0, 4, 2), scan());
+    assertEquals(new LogScan.Result.Sound(0, 4, 2, null), scan());
     Files.delete(folder.resolve("log_0-2"));
-    assertEquals(new LogScan.Result.Sound(3, 4, 2), scan());
+    assertEquals(new LogScan.Result.Sound(3, 4, 2, null), scan());
   }
 
   @Test
@@ -116,7 +122,7 @@ final class LogScanTest {
     LogScan.Result result = scan();
     long allocated = allocations.bytes();
 
-    assertEquals(new LogScan.Result.Sound(0, 2, 1), result);
+    assertEquals(new LogScan.Result.Sound(0, 2, 1, null), result);
     assertTrue(allocated < batch.length / 4, allocated + " bytes");
   }
 
@@ -139,9 +145,9 @@ final class LogScanTest {
   void openSegmentWithoutEntriesIsSound() throws IOException {
     write("log_0-2", golden().bytes());
     write("log_inprogress_3", LogBytes.segment().bytes());
-    assertEquals(new LogScan.Result.Sound(0, 2, 1), scan());
+    assertEquals(new LogScan.Result.Sound(0, 2, 1, null), scan());
     write("log_inprogress_3", LogBytes.segment().zeros(4096).bytes());
-    assertEquals(new LogScan.Result.Sound(0, 2, 1), scan());
+    assertEquals(new LogScan.Result.Sound(0, 2, 1, null), scan());
   }
 
   @Test
@@ -151,10 +157,13 @@ final class LogScanTest {
       for (byte[] torn : List.of(header, Arrays.copyOf(header, 4096))) {
         write("log_0-2", golden().bytes());
         Path open = write("log_inprogress_3", torn);
-        assertEquals(new LogScan.Result.Torn(0, 2, 1, open, 0), scan(), "length " + length);
-        LogScan.cut(assertInstanceOf(LogScan.Result.Torn.class, scan()));
+        assertEquals(
+            new LogScan.Result.Sound(0, 2, 1, new LogScan.Torn(open, 0)),
+            scan(),
+            "length " + length);
+        LogScan.cut(assertTorn(scan()));
         assertFalse(Files.exists(open));
-        assertEquals(new LogScan.Result.Sound(0, 2, 1), scan());
+        assertEquals(new LogScan.Result.Sound(0, 2, 1, null), scan());
       }
     }
     write("log_inprogress_3", of("Raftlog1"));
@@ -170,11 +179,11 @@ final class LogScanTest {
       for (byte[] torn :
           List.of(Arrays.copyOf(all, length), Arrays.copyOf(Arrays.copyOf(all, length), 4096))) {
         Path open = write("log_inprogress_0", torn);
-        LogScan.Result.Torn found = assertInstanceOf(LogScan.Result.Torn.class, scan());
-        assertEquals(new LogScan.Result.Torn(0, 1, 1, open, sound), found);
-        LogScan.cut(found);
+        LogScan.Result found = scan();
+        assertEquals(new LogScan.Result.Sound(0, 1, 1, new LogScan.Torn(open, sound)), found);
+        LogScan.cut(assertTorn(found));
         assertArrayEquals(two.bytes(), Files.readAllBytes(open));
-        assertEquals(new LogScan.Result.Sound(0, 1, 1), scan());
+        assertEquals(new LogScan.Result.Sound(0, 1, 1, null), scan());
       }
     }
   }
@@ -203,7 +212,7 @@ final class LogScanTest {
     byte[] bytes = golden().bytes();
     bytes[bytes.length - 1] ^= 1;
     Path open = write("log_inprogress_0", bytes);
-    assertEquals(new LogScan.Result.Torn(0, 1, 1, open, third), scan());
+    assertEquals(new LogScan.Result.Sound(0, 1, 1, new LogScan.Torn(open, third)), scan());
   }
 
   @Test
@@ -237,6 +246,6 @@ final class LogScanTest {
     assertDamaged(scan(), "log_0-2");
     Files.delete(folder.resolve("log_0-2"));
     write("log_inprogress_0", LogBytes.segment().configuration(2, 0).batch(1, 1, of("x")).bytes());
-    assertInstanceOf(LogScan.Result.Torn.class, scan());
+    assertTorn(scan());
   }
 }

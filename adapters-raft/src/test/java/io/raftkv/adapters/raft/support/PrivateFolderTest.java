@@ -22,8 +22,8 @@ final class PrivateFolderTest {
   @Test
   void onlyNewFoldersAreClosedToOtherUsers() throws IOException {
     Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxr-xr-x"));
-    PrivateFolder.create(path.resolve("a/raft"));
-    PrivateFolder.create(path);
+    DurableFiles.createPrivateFolder(path.resolve("a/raft"));
+    DurableFiles.createPrivateFolder(path);
     assertEquals("rwxr-xr-x", permissions(path));
     assertEquals("rwx------", permissions(path.resolve("a")));
     assertEquals("rwx------", permissions(path.resolve("a/raft")));

@@ -1,5 +1,7 @@
 package io.raftkv.adapters.storage.recovery;
 
+import static io.raftkv.application.port.log.OfflineMember.Log.gapReason;
+
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.snapshot.MalformedSnapshotException;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
@@ -45,12 +47,12 @@ public final class StartPreview {
         damage = snapshots.describe(stored) + " is corrupt " + e.getMessage() + "; ";
       }
     }
-    long next = covered + 1;
+    long held = covered;
     long required = hasPeers || damage.isEmpty() ? -1 : all.getFirst().index();
     return switch (member.read(-1, _ -> {})) {
       case OfflineMember.Log.Damaged(String what) -> what;
       case OfflineMember.Log.Sound log
-          when (log.last() >= log.first() && log.first() > next) || log.last() < required ->
+          when lostEntriesReason(log, held) != null || log.last() < required ->
           damage + "some entries are neither in a sound snapshot nor in " + log.folder();
       case OfflineMember.Log.Sound log -> {
         String incomplete = member.incompleteLogReason(Math.max(covered, log.last()));
@@ -60,8 +62,13 @@ public final class StartPreview {
     };
   }
 
-  /** Returns the message that a member lacks these entries. */
-  public static String gap(long from, long to, String logFolder) {
-    return "entries " + from + " to " + to + " are neither in a sound snapshot nor in " + logFolder;
+  /** Returns why the log does not continue the snapshot that ends with this entry, or null. */
+  public static @Nullable String lostEntriesReason(OfflineMember.Log log, long covered) {
+    return switch (log) {
+      case OfflineMember.Log.Missing _ -> null; // the member reports it if that is an error
+      case OfflineMember.Log.Damaged(String what) -> what;
+      case OfflineMember.Log.Sound(String folder, long first, long last, _, _, _) ->
+          last < first ? null : gapReason("a sound snapshot", covered, folder, first - 1);
+    };
   }
 }

@@ -23,6 +23,14 @@ public interface OfflineMember {
 
   /** The condition of the node's log. */
   sealed interface Log {
+    /** Returns which entries a snapshot lacks, up to the one that the log needs; null if none. */
+    static @Nullable String gapReason(String snapshot, long covered, String log, long needed) {
+      return needed > covered
+          ? "entries %s to %s are neither in %s nor in %s"
+              .formatted(covered + 1, needed, snapshot, log)
+          : null;
+    }
+
     /** The folder contains no log. */
     record Missing(String folder) implements Log {}
 

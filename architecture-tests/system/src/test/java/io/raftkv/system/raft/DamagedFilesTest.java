@@ -7,6 +7,7 @@ import static io.raftkv.system.raft.TwoHolders.REVISION;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.raft.log.LogPosition;
@@ -151,6 +152,7 @@ final class DamagedFilesTest {
   private static LogPosition end(TestNodes nodes, String name) throws IOException {
     Path segment = RaftFiles.openSegment(nodes.data(name)).orElseThrow();
     var log = (LogScan.Result.Sound) new LogScan(Objects.requireNonNull(segment.getParent())).run();
+    assertNull(log.torn());
     return new LogPosition(log.lastTerm(), log.last());
   }
 

@@ -248,6 +248,7 @@ final class SimulatedNode {
     }
     long marked = disk.markedIndex();
     if (new LogScan(disk.log()).run() instanceof LogScan.Result.Sound sound
+        && sound.torn() == null
         && marked > Math.max(sound.last(), snapshotIndex())) {
       trace.fail(
           "the flush mark is too high: "

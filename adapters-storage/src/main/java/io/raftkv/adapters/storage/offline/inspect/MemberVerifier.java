@@ -12,16 +12,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Verifies all files of a cluster node and lists the damage. */
 public final class MemberVerifier {
   private static final String UNLESS_REPAIRED =
       "; but if other members run that have these entries, the start repairs that";
-
-  private final List<String> damage = new ArrayList<>();
-  private final List<FileReport> snapshots = new ArrayList<>();
-  private long covered;
 
   private MemberVerifier() {}
 
@@ -53,15 +48,13 @@ public final class MemberVerifier {
               keys,
               progress,
               Result.Unusable::new,
-              folder ->
-                  new Result.Verified(
-                      new MemberVerifier().verify(folder, identity, member, progress)));
+              folder -> new Result.Verified(verify(folder, identity, member, progress)));
     } catch (UnreadableBytesException e) {
       return new Result.Unusable(String.valueOf(e.getMessage()));
     }
   }
 
-  private MemberReport verify(
+  private static MemberReport verify(
       OfflineFolder folder,
       OfflineMember.Identity identity,
       OfflineMember member,
@@ -69,6 +62,9 @@ public final class MemberVerifier {
       throws IOException, UnreadableBytesException {
     SnapshotFolder stored = new SnapshotFolder(folder.snapshots());
     FileReports reports = new FileReports(folder.log(), folder.snapshots(), stored, progress);
+    List<String> damage = new ArrayList<>();
+    List<FileReport> snapshots = new ArrayList<>();
+    long covered = 0;
     for (SnapshotFolder.Stored one : stored.newestFirst()) {
       FileReport report = reports.of(one);
       snapshots.add(report);
@@ -84,7 +80,7 @@ public final class MemberVerifier {
     if (refusal == null && folder.found().hasStandaloneLog()) {
       refusal = folder.found().path() + " holds the log of a standalone server besides";
     }
-    String wrong = damageIn(log);
+    String wrong = StartPreview.lostEntriesReason(log, covered);
     if (wrong != null) {
       damage.add(wrong);
       if (member.hasPeers() && StartPreview.ofMember(member, stored) == null) {
@@ -116,16 +112,5 @@ public final class MemberVerifier {
         StrayFiles.notes(folder.log(), folder.snapshots()),
         covered,
         refusal);
-  }
-
-  private @Nullable String damageIn(OfflineMember.Log log) {
-    return switch (log) {
-      case OfflineMember.Log.Missing _ -> null; // the member reports it if that is an error
-      case OfflineMember.Log.Damaged(String what) -> what;
-      case OfflineMember.Log.Sound(String folder, long first, long last, _, _, _) ->
-          last >= first && first > covered + 1
-              ? StartPreview.gap(covered + 1, first - 1, folder)
-              : null;
-    };
   }
 }

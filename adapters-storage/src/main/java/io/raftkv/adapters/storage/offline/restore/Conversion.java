@@ -110,13 +110,8 @@ public final class Conversion {
    *
    * @param fingerprint the folder's {@link EtcdFiles#fingerprint} from before etcd's data were read
    * @param members the addresses of the initial members, by name; empty if the settings name them
+   * @param peers where etcd must have stopped first
    */
-  public void complete(String fingerprint, Map<String, String> members, String origin)
-      throws IOException {
-    complete(fingerprint, members, origin, EtcdPeers.NONE);
-  }
-
-  /** Lets servers start with the written state, once etcd has stopped at these peers. */
   public void complete(
       String fingerprint, Map<String, String> members, String origin, EtcdPeers peers)
       throws IOException {
@@ -176,7 +171,7 @@ public final class Conversion {
   public void forgetMembers() throws IOException {
     ConversionMark mark = found().seedMark();
     if (!mark.members().isEmpty() || !mark.peers().all().isEmpty()) {
-      complete(mark.fingerprint(), Map.of(), mark.origin());
+      complete(mark.fingerprint(), Map.of(), mark.origin(), EtcdPeers.NONE);
     }
   }
 

@@ -212,22 +212,17 @@ public final class QuorumRecovery {
    */
   private @Nullable String missing(OfflineMember.Log.Sound log, long covered) {
     long reached = Math.max(covered, log.last());
-    if (log.last() >= log.first() && log.first() > covered + 1) {
-      return gap(covered + 1, log.first() - 1, log);
+    String gap = StartPreview.lostEntriesReason(log, covered);
+    if (gap == null && !bad.isEmpty()) {
+      long needed = bad.getFirst().index(); // the log once reached the newest snapshot's index
+      gap = OfflineMember.Log.gapReason("a sound snapshot", reached, log.folder(), needed);
     }
-    for (SnapshotFolder.Stored stored : bad) {
-      if (stored.index() > reached) { // the log once reached the snapshot's index
-        return gap(reached + 1, stored.index(), log);
-      }
+    if (gap != null) {
+      return notes.isEmpty() ? gap : gap + "; " + String.join("; ", notes);
     }
     return state.view().appliedIndex() == 0 && (!takesEmptyStore || log.hasLostItsEnd(covered))
         ? "the node has no data: neither a snapshot nor a write in " + log.folder()
         : null;
-  }
-
-  private String gap(long from, long to, OfflineMember.Log.Sound log) {
-    String also = notes.isEmpty() ? "" : "; " + String.join("; ", notes);
-    return StartPreview.gap(from, to, log.folder()) + also;
   }
 
   /**
