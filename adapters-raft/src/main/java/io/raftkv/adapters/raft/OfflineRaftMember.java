@@ -1,5 +1,6 @@
 package io.raftkv.adapters.raft;
 
+import io.raftkv.adapters.raft.lifecycle.StartCheck;
 import io.raftkv.adapters.raft.log.BatchReader;
 import io.raftkv.adapters.raft.log.ConfigurationFile;
 import io.raftkv.adapters.raft.log.LogRewrite;
@@ -16,6 +17,7 @@ import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.log.BatchCipher;
 import io.raftkv.application.port.log.BatchCodec;
 import io.raftkv.application.port.log.OfflineMember;
+import io.raftkv.application.port.log.SnapshotStore;
 import io.raftkv.domain.command.LogEntry;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -175,23 +177,19 @@ public final class OfflineRaftMember implements OfflineMember {
 
   @Override
   public @Nullable String rejectionReason() throws IOException {
+    return rejectionReason(stored().last().index(), List.of());
+  }
+
+  @Override
+  public @Nullable String rejectionReason(long covered, List<SnapshotStore.Skipped> skipped)
+      throws IOException {
     Member member = member();
-    if (member.removed()) {
-      return "this node was removed from its cluster, and stays out";
-    }
     if (Files.exists(log(aside(member)))) {
       return "the log was moved to "
           + aside(member)
           + " by a recovery that was interrupted; run raftkv recover --force-new-cluster again";
     }
-    StoredLog log = stored();
-    if (log.isLost()) {
-      return "the log of this node is missing in " + log.folder();
-    }
-    String lostVote = log.isUnfinished() ? null : log.lostVoteReason();
-    return lostVote != null && log.hasPeers()
-        ? lostVote + "; but if all other members run, the start repairs that"
-        : lostVote;
+    return StartCheck.rejectionReason(stored(), covered, skipped);
   }
 
   @Override

@@ -238,4 +238,11 @@ final class OfflineRaftMemberTest {
     assertTrue(Files.exists(Path.of(identity)));
     assertNull(node.identity());
   }
+
+  @Test
+  void aToolPredictsNoStartThatTheServerRefuses() throws IOException {
+    Files.move(fill(LogBytes.segment()), log.resolve("log_inprogress_7"));
+    assertNull(node.rejectionReason(6, List.of()));
+    assertTrue(String.valueOf(node.rejectionReason(5, List.of())).startsWith("entries 6 to 6 "));
+  }
 }

@@ -48,7 +48,7 @@ public final class LocalStatus {
   /** Returns a report with these hashes of the state. */
   PeerStatus write(List<PeerStatus.Sample> samples) {
     boolean logIsBusy = current.isLogBusy();
-    ReplicaInfo info = current.info();
+    ReplicaInfo info = current.info(logIsBusy);
     Members members = info == null ? current.members() : info.members();
     UUID clusterId = identity.clusterId();
     return new PeerStatus(

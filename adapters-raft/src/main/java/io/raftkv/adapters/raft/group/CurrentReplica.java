@@ -36,8 +36,13 @@ public final class CurrentReplica {
 
   /** Returns what the replica knows now; null if there is none. */
   public @Nullable ReplicaInfo info() {
+    return info(isLogBusy());
+  }
+
+  /** Works as {@link #info()}, for a caller that must know whether the log's end is up to date. */
+  public @Nullable ReplicaInfo info(boolean logIsBusy) {
     Replica open = replica;
-    ReplicaInfo info = open == null ? null : open.info(isLogBusy());
+    ReplicaInfo info = open == null ? null : open.info(logIsBusy);
     if (info != null) {
       var _ = remember(info.members());
     }

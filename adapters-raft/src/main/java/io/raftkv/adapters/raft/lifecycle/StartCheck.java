@@ -1,5 +1,6 @@
 package io.raftkv.adapters.raft.lifecycle;
 
+
 import io.raftkv.adapters.raft.log.LogPosition;
 import io.raftkv.adapters.raft.log.LogScan;
 import io.raftkv.adapters.raft.log.StoredLog;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * waits to join. It refuses a start, with the reason, if they do not fit together. Nothing is ever
  * created over existing data. The decision is a pure function, which reads and changes no file.
  */
-final class StartCheck {
+public final class StartCheck {
   static final String REJOIN_HINT =
       "; to continue with the data of the other nodes, remove this node from the cluster, move"
           + " its folders away and start it with raft.join_addr";
@@ -105,21 +106,50 @@ final class StartCheck {
               + member.nodeId()
               + ", or with another storage.data_dir");
     }
-    if (member.removed()) {
+    AppliedState snapshot = stored.snapshot();
+    Decision obstacle =
+        obstacle(log, snapshot == null ? -1 : snapshot.appliedIndex(), stored.skipped());
+    if (obstacle != null) {
+      return obstacle;
+    }
+    if (log.isUnfinished()) {
+      boolean joins =
+          options.startMode() instanceof StartMode.Join || member.incarnation().wasAdmitted();
+      return new Decision.Create(member, joins ? Map.of() : membersOf(options.startMode()));
+    }
+    return resume(log, snapshot);
+  }
+
+  /** Returns the decision for a tool: why no settings would start the member by itself, or null. */
+  public static @Nullable String rejectionReason(
+      StoredLog log, long covered, List<SnapshotStore.Skipped> skipped) {
+    return switch (obstacle(log, covered, skipped)) {
+      case Decision.Refused(String reason) -> reason;
+      case Decision.Damaged damaged when log.hasPeers() ->
+          damaged.what()
+              + (damaged.hasLostVote()
+                  ? "; but if all other members run, the start repairs that"
+                  : "; but if other members run that have these entries, the start repairs that");
+      case Decision.Damaged damaged -> damaged.what();
+      case null, default -> null;
+    };
+  }
+
+  private static @Nullable Decision obstacle(
+      StoredLog log, long covered, List<SnapshotStore.Skipped> skipped) {
+    if (log.member().removed()) {
       // Bitnami's scripts search the log for etcd's words.
       return new Decision.Refused(
           "this node was removed from its cluster, and stays out (in etcd's words, the member has"
               + " been permanently removed from the cluster); to let it join again, move its"
               + " folders away and start it with raft.join_addr");
     }
-    AppliedState snapshot = stored.snapshot();
-    String lostEntries = lostEntriesReason(log, snapshot == null ? -1 : snapshot.appliedIndex());
-    SnapshotStore.Skipped skipped = stored.skipped().isEmpty() ? null : stored.skipped().getFirst();
-    if (skipped != null
+    String lostEntries = lostEntriesReason(log, covered);
+    if (!skipped.isEmpty()
         && !log.hasPeers()
-        && (lostEntries != null || log.last().index() < skipped.index())) {
+        && (lostEntries != null || log.last().index() < skipped.getFirst().index())) {
       return new Decision.Refused(
-          skipped.reason()
+          skipped.getFirst().reason()
               + "; the log cannot replace it, and nothing was changed: bring the files back, replace this node, or restore a backup");
     }
     if (log.isLost()) {
@@ -129,16 +159,13 @@ final class StartCheck {
               + ", and others rely on it"
               + REJOIN_HINT);
     }
-    if (log.isUnfinished()) {
-      return options.startMode() instanceof StartMode.Join || member.incarnation().wasAdmitted()
-          ? new Decision.Create(member, Map.of())
-          : new Decision.Create(member, membersOf(options.startMode()));
-    }
-    String lostVote = log.lostVoteReason();
+    String lostVote = log.isUnfinished() ? null : log.lostVoteReason();
     String damage = lostEntries == null ? lostVote : lostEntries;
-    return damage == null
-        ? resume(log, snapshot)
-        : new Decision.Damaged(log, damage, lostEntries != null, lostVote != null);
+    if (damage != null) {
+      return new Decision.Damaged(log, damage, lostEntries != null, lostVote != null);
+    }
+    String incomplete = log.incompleteReason(Math.max(covered, log.last().index()));
+    return incomplete == null ? null : new Decision.Refused(incomplete);
   }
 
   /** Returns why the log does not continue the snapshot that ends with this entry, or null. */
@@ -157,10 +184,6 @@ final class StartCheck {
         snapshot != null && snapshot.appliedIndex() > log.last().index()
             ? new LogPosition(snapshot.appliedTerm(), snapshot.appliedIndex())
             : log.last();
-    String incomplete = log.incompleteReason(end.index());
-    if (incomplete != null) {
-      return new Decision.Refused(incomplete);
-    }
     LogPosition required = log.missing(end);
     boolean isDropped = !required.equals(LogPosition.NONE) && mayHaveLostMembers(log, end);
     return new Decision.Resume(

@@ -70,8 +70,10 @@ public final class VoteRecovery {
   /** Checks the limit once, and lifts it if that is right. Blocks while the replica restarts. */
   void check() throws IOException {
     Replica replica = current.get();
-    ReplicaInfo info = current.info();
-    if (!limit.isSet() || replica == null || info == null) {
+    // A busy log reports an earlier end.
+    ReplicaInfo info =
+        !limit.isSet() || replica == null || current.isLogBusy() ? null : replica.info(false);
+    if (replica == null || info == null) {
       return;
     }
     replica.pauseElections();

@@ -2,9 +2,13 @@ package io.raftkv.adapters.raft.lifecycle;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.mockito.Mockito.mock;
 
+import io.raftkv.adapters.raft.log.DroppedLog;
 import io.raftkv.adapters.raft.log.FlushMark;
 import io.raftkv.adapters.raft.log.LogBytes;
 import io.raftkv.adapters.raft.log.LogPosition;
@@ -23,6 +27,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -38,7 +43,7 @@ final class StartCheckTest {
   @TempDir Path folder;
 
   private final Incarnation any = Incarnation.initial(new UUID(3, 4));
-  private final Member member = Member.create("n1", new UUID(1, 2), any).withLogCreated();
+  private Member member = Member.create("n1", new UUID(1, 2), any).withLogCreated();
 
   private RaftOptions options() {
     Path file = folder.resolve("member.properties");
@@ -101,5 +106,43 @@ final class StartCheckTest {
     assertInstanceOf(StartCheck.Decision.Refused.class, decide(null));
     Files.createSymbolicLink(raft, raft); // a missing permission would not stop root
     assertThrows(FileSystemException.class, () -> decide(null));
+  }
+
+  @Test
+  void aStartChangesOnlyWhatItsDecisionCallsFor() throws IOException {
+    Path log = Files.createDirectories(options().logFolder(member.clusterId()));
+    Files.writeString(log.resolve("raft-meta"), "term=1\nvotedFor=\n");
+    Files.writeString(log.resolve("raft-meta.conf"), "damaged");
+    Files.writeString(log.resolve("log_0-99"), "damaged");
+    byte[] sound = LogBytes.segment().configuration(1, 100).bytes();
+    byte[] torn =
+        Arrays.copyOf(
+            LogBytes.segment().configuration(1, 100).configuration(1, 101).bytes(),
+            sound.length + 3);
+    Path open = Files.write(log.resolve("log_inprogress_100"), torn);
+    member = member.withPeer("n2", new Member.Peer(any, 1));
+
+    var plan =
+        (StartCheck.Decision.Resume)
+            decide(new AppliedState(1, 100, 0, 0, 0, new StateDigest(0, 0)));
+    assertArrayEquals(torn, Files.readAllBytes(open));
+    assertEquals(3, LogPreparation.run(plan, 100));
+    assertArrayEquals(sound, Files.readAllBytes(open));
+    assertFalse(
+        Files.exists(log.resolve("log_0-99")) || Files.exists(log.resolve("raft-meta.conf")));
+    assertTrue(new DroppedLog(log).isMarked());
+
+    assertEquals(Map.of(), initialMembers(1)); // with a mark that lacks nothing
+    assertFalse(new DroppedLog(log).isMarked());
+  }
+
+  @Test
+  void aNodeWithoutAnIdentityFindsTheLogsOfOthers() throws IOException {
+    Path raft = options().raftFolder();
+    assertEquals(List.of(), StoredReplica.read(options(), mock(), null, List.of()).foreignLogs());
+    Files.createDirectories(raft.resolve(member.clusterId() + ".before-recovery"));
+    Path log = Files.createDirectory(raft.resolve(member.clusterId().toString()));
+    assertEquals(
+        List.of(log), StoredReplica.read(options(), mock(), null, List.of()).foreignLogs());
   }
 }

@@ -54,7 +54,7 @@ final class VoteRecoveryTest {
             names.size());
     CurrentReplica current = mock();
     when(current.get()).thenReturn(replica);
-    when(current.info())
+    when(replica.info(false))
         .thenReturn(
             new ReplicaInfo(false, false, Leadership.FOLLOWER, null, 3, 0, 5, 2, 0, members));
     PeerStatusTable reports = mock();

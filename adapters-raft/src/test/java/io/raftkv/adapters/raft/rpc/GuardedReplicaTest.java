@@ -1,40 +1,60 @@
 package io.raftkv.adapters.raft.rpc;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
+import static org.mockito.Mockito.doThrow;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verifyNoInteractions;
 import static org.mockito.Mockito.when;
+import static org.mockito.Mockito.withSettings;
 
+import io.raftkv.adapters.raft.log.StoredEntries;
+import io.raftkv.testkit.keys.InvertingCipher;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.LockSupport;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.junit.jupiter.api.Test;
 
-/** Ratis may write the vote file for the notice of a snapshot, even if its replica has closed. */
+/** The guard withholds messages from Ratis, and responses from other nodes. */
 final class GuardedReplicaTest {
   private static final InstallSnapshotRequestProto NOTICE =
       InstallSnapshotRequestProto.getDefaultInstance();
 
   private final RaftServer server = mock();
+  private final RaftServer.Division division =
+      mock(
+          withSettings()
+              .extraInterfaces(RaftServerAsynchronousProtocol.class)
+              .defaultAnswer(RETURNS_DEEP_STUBS));
+  private final LeaderCheck leaders = mock();
   private final GuardedReplica replica =
       new GuardedReplica(
           server,
-          mock(),
-          mock(),
-          () -> 0,
+          division,
+          new StoredEntries(InvertingCipher.NONE),
+          () -> -1,
           mock(),
           new SafetyCheck(_ -> {}),
-          mock(),
+          leaders,
           List.of(),
           () -> 0);
 
+  /** Ratis may write the vote file for a notice, even if its replica has closed. */
   @Test
   void aClosedReplicaGetsNoNotice() {
     replica.close();
@@ -67,5 +87,44 @@ final class GuardedReplicaTest {
 
     response.complete(InstallSnapshotReplyProto.getDefaultInstance());
     assertTrue(closing.get());
+  }
+
+  @Test
+  void aVoteThatIsNotStoredNeverLeavesTheNode() throws IOException {
+    var granted = RequestVoteReplyProto.newBuilder();
+    granted.getServerReplyBuilder().setSuccess(true);
+    when(server.requestVote(any())).thenReturn(granted.build());
+    when(division.getRaftStorage().getMetadataFile().getMetadata())
+        .thenReturn(RaftStorageMetadata.getDefault());
+    var request = RequestVoteRequestProto.newBuilder().setCandidateTerm(1).build();
+    assertThrows(IllegalStateException.class, () -> replica.requestVoteInTimeline(request));
+  }
+
+  @Test
+  void ratisGetsNoMessageThatWouldHideLostWrites() throws IOException {
+    var append = AppendEntriesRequestProto.getDefaultInstance();
+    IOException lost = new IOException("the leader lacks an entry");
+    doThrow(lost).when(leaders).check(NOTICE);
+    doThrow(lost).when(leaders).check(append);
+    assertThrows(IOException.class, () -> replica.installSnapshot(NOTICE));
+    assertEquals(lost, replica.appendEntriesAsync(append).exceptionNow());
+  }
+
+  @Test
+  void theFirstEntryIsNotConfirmedFromMemoryEither() throws IOException {
+    var success =
+        AppendEntriesReplyProto.newBuilder()
+            .setResult(AppendResult.SUCCESS)
+            .setMatchIndex(0)
+            .build();
+    when(((RaftServerAsynchronousProtocol) division).appendEntriesAsync(any()))
+        .thenReturn(CompletableFuture.completedFuture(success));
+    var reply = replica.appendEntriesAsync(AppendEntriesRequestProto.getDefaultInstance());
+    replica.close();
+    assertTrue(reply.isCompletedExceptionally());
+    assertTrue(
+        replica
+            .appendEntriesAsync(AppendEntriesRequestProto.getDefaultInstance())
+            .isCompletedExceptionally());
   }
 }

@@ -7,8 +7,10 @@ import io.raftkv.adapters.storage.snapshot.MalformedSnapshotException;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.log.OfflineMember;
+import io.raftkv.application.port.log.SnapshotStore;
 import io.raftkv.domain.snapshot.StateCheck;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -34,32 +36,23 @@ public final class StartPreview {
   public static @Nullable String ofMember(OfflineMember member, SnapshotFolder snapshots)
       throws IOException, UnreadableBytesException {
     boolean hasPeers = member.hasPeers();
-    List<SnapshotFolder.Stored> all = snapshots.newestFirst();
-    String damage = "";
+    List<SnapshotStore.Skipped> skipped = new ArrayList<>();
     long covered = -1;
-    for (SnapshotFolder.Stored stored : all) {
+    for (SnapshotFolder.Stored stored : snapshots.newestFirst()) {
       try {
         // Other members replace missing value files.
         var _ = hasPeers ? snapshots.verify(stored) : CHECK.load(snapshots, stored);
         covered = stored.index();
         break;
       } catch (MalformedSnapshotException e) {
-        damage = snapshots.describe(stored) + " is corrupt " + e.getMessage() + "; ";
+        String damage = snapshots.describe(stored) + " is corrupt " + e.getMessage();
+        skipped.add(new SnapshotStore.Skipped(stored.index(), damage));
       }
     }
-    long held = covered;
-    long required = hasPeers || damage.isEmpty() ? -1 : all.getFirst().index();
-    return switch (member.read(-1, _ -> {})) {
-      case OfflineMember.Log.Damaged(String what) -> what;
-      case OfflineMember.Log.Sound log
-          when lostEntriesReason(log, held) != null || log.last() < required ->
-          damage + "some entries are neither in a sound snapshot nor in " + log.folder();
-      case OfflineMember.Log.Sound log -> {
-        String incomplete = member.incompleteLogReason(Math.max(covered, log.last()));
-        yield incomplete == null ? member.rejectionReason() : incomplete;
-      }
-      case OfflineMember.Log.Missing _ -> member.rejectionReason();
-    };
+    // Only this reading decodes the batches, and so finds a missing key.
+    String unreadable = lostEntriesReason(member.read(-1, _ -> {}), covered);
+    String reason = member.rejectionReason(covered, skipped);
+    return reason == null ? unreadable : reason;
   }
 
   /** Returns why the log does not continue the snapshot that ends with this entry, or null. */

@@ -88,6 +88,7 @@ public final class OfflineData {
   }
 
   /** Runs the work of a tool on folders of a simulated disk. */
+  @SuppressWarnings("exports") // only tests of this module call it
   public static <R> R locked(
       Folder log,
       Folder snapshots,

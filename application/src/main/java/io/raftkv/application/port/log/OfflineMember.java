@@ -102,6 +102,17 @@ public interface OfflineMember {
   @Nullable String rejectionReason() throws IOException;
 
   /**
+   * Returns why the server would not start by itself with these snapshots; null if it would.
+   *
+   * @param covered the last entry in the newest sound snapshot; -1 if there is none
+   * @param skipped the newer snapshots, the newest first
+   */
+  default @Nullable String rejectionReason(long covered, List<SnapshotStore.Skipped> skipped)
+      throws IOException {
+    return rejectionReason();
+  }
+
+  /**
    * Returns why the only member of a group must not start with a log that has lost its end; null if
    * it may.
    *

@@ -15,9 +15,6 @@ import java.util.List;
 
 /** Verifies all files of a cluster node and lists the damage. */
 public final class MemberVerifier {
-  private static final String UNLESS_REPAIRED =
-      "; but if other members run that have these entries, the start repairs that";
-
   private MemberVerifier() {}
 
   public sealed interface Result {
@@ -76,17 +73,18 @@ public final class MemberVerifier {
     damage.addAll(DamagedValues.of(stored, snapshots));
     damage.addAll(member.damagedFiles());
     OfflineMember.Log log = member.read(covered, entry -> {});
-    String refusal = member.rejectionReason();
+    String wrong = StartPreview.lostEntriesReason(log, covered);
+    String refusal =
+        damage.isEmpty() && wrong == null // else the snapshots are read once more
+            ? member.rejectionReason(snapshots.isEmpty() ? -1 : covered, List.of())
+            : StartPreview.ofMember(member, stored);
     if (refusal == null && folder.found().hasStandaloneLog()) {
       refusal = folder.found().path() + " holds the log of a standalone server besides";
     }
-    String wrong = StartPreview.lostEntriesReason(log, covered);
     if (wrong != null) {
       damage.add(wrong);
-      if (member.hasPeers() && StartPreview.ofMember(member, stored) == null) {
+      if (refusal == null) {
         covered = stored.newestFirst().getFirst().index(); // other members replace its value files
-      } else if (refusal == null) {
-        refusal = wrong + (member.hasPeers() ? UNLESS_REPAIRED : "");
       }
     }
     String incomplete =
@@ -95,7 +93,7 @@ public final class MemberVerifier {
             : null;
     if (incomplete != null) {
       damage.add(incomplete);
-      refusal = refusal == null ? incomplete : refusal;
+
     } else if (log instanceof OfflineMember.Log.Sound sound && sound.hasLostItsEnd(covered)) {
       damage.add(
           "the log ends with entry "

@@ -187,7 +187,7 @@ public final class DumpCommand implements Callable<Integer> {
     }
     tools.flush();
     if (failure != null) {
-      throw new ToolException(ToolException.FAILED, failure);
+      throw ToolException.failed(failure);
     }
   }
 
