@@ -244,7 +244,8 @@ public final class OfflineRaftMember implements OfflineMember {
     Member member = member();
     return !member.removed()
         && member.peers().isEmpty()
-        && new ConfigurationFile(log(group(member))).namesOnly(nodeId);
+        && new ConfigurationFile(log(group(member))).namesOnly(nodeId)
+        && !(stored().mark() instanceof Stored.Damaged);
   }
 
   /** Moves the identity of a node that {@link #isNew} aside, with the beginnings of its log. */

@@ -35,6 +35,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -244,5 +246,21 @@ final class OfflineRaftMemberTest {
     Files.move(fill(LogBytes.segment()), log.resolve("log_inprogress_7"));
     assertNull(node.rejectionReason(6, List.of()));
     assertTrue(String.valueOf(node.rejectionReason(5, List.of())).startsWith("entries 6 to 6 "));
+  }
+
+  @Test
+  void aLoneMemberWithADamagedMarkNeedsARecovery() throws IOException {
+    fill(segment());
+    var members = LogEntryProto.newBuilder();
+    members
+        .getConfigurationEntryBuilder()
+        .addPeersBuilder()
+        .setId(RaftPeerId.valueOf("n1").toByteString());
+    Files.write(log.resolve("raft-meta.conf"), members.build().toByteArray());
+    assertTrue(node.isOnlyMember("n1"));
+
+    Files.writeString(log.resolveSibling("flushed"), "");
+    assertFalse(node.isOnlyMember("n1"));
+    assertTrue(String.valueOf(node.incompleteLogReason(3)).contains("raftkv recover"));
   }
 }

@@ -28,14 +28,15 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -170,18 +171,23 @@ final class EarlyRefusalsTest {
       served.log.held = new CompletableFuture<>();
       var kv = KVGrpc.newFutureStub(served.channel);
       PutRequest put = PUT.toBuilder().setValue(PUT.getValue().substring(0, 4_000)).build();
-      Queue<Future<?>> calls = new ArrayDeque<>();
+      // Each call that ends is replaced at once. A wait for the oldest one would let the queue
+      // drain.
+      BlockingQueue<Future<?>> ended = new LinkedBlockingQueue<>();
+      int calls = 0;
       Deadline end = Deadline.after(30, TimeUnit.SECONDS);
       String trailers = "";
       while (!trailers.contains("retry-after") || trailers.contains("x-request-id")) {
         assertFalse(end.isExpired(), trailers);
-        while (calls.size() < 200 * Runtime.getRuntime().availableProcessors()) {
-          calls.add(kv.withDeadlineAfter(400, TimeUnit.MILLISECONDS).put(put));
+        for (; calls < 200 * Runtime.getRuntime().availableProcessors(); calls++) {
+          var call = kv.withDeadlineAfter(400, TimeUnit.MILLISECONDS).put(put);
+          call.addListener(() -> ended.add(call), Runnable::run);
         }
+        calls--;
         trailers =
             String.valueOf(
                 Status.trailersFromThrowable(
-                    assertThrows(ExecutionException.class, calls.remove()::get)));
+                    assertThrows(ExecutionException.class, ended.take()::get)));
       }
     }
   }

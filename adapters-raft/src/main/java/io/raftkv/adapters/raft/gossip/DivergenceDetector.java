@@ -110,7 +110,7 @@ public final class DivergenceDetector {
       if (mine.equals(theirs)) {
         same.merge(nodeId, theirs.index(), Math::max);
         Sample before = different.get(nodeId);
-        if (before != null && before.index() < theirs.index()) {
+        if (before != null && before.index() <= theirs.index()) {
           different.remove(nodeId); // its state was replaced since
           mismatches = different.size();
         }

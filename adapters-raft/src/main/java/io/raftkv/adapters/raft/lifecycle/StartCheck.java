@@ -1,6 +1,5 @@
 package io.raftkv.adapters.raft.lifecycle;
 
-
 import io.raftkv.adapters.raft.log.LogPosition;
 import io.raftkv.adapters.raft.log.LogScan;
 import io.raftkv.adapters.raft.log.StoredLog;

@@ -15,7 +15,7 @@ import java.util.List;
 public record CommittedTerms(List<Range> ranges, long ledTerm) {
   public static final CommittedTerms NONE = new CommittedTerms(List.of(), 0);
 
-  /** With this many ranges, a {@link FlushMark} fits into one sector. */
+  /** The number of ranges with which a {@link FlushMark} fits into one sector. */
   private static final int RANGES_MAX = 16;
 
   /** The size of the encoded form. */

@@ -194,7 +194,7 @@ public final class FlushMark implements Closeable {
 
   private static int checksum(ByteBuffer bytes, int end) {
     CRC32C crc = new CRC32C();
-    crc.update(bytes.array(), 0, end - Integer.BYTES);
+    crc.update(bytes.slice(0, end - Integer.BYTES));
     return (int) crc.getValue();
   }
 

@@ -61,13 +61,13 @@ public final class LostWrites {
       DurableFiles.syncFolder(aside);
       DurableFiles.rename(aside, kept);
       DurableFiles.syncFolder(folder.resolve(".."));
+      LOG.error(
+          "the cluster has lost entries {} to {}{}, which were committed; those that this node has are kept in {}",
+          first,
+          last.index(),
+          group.isEmpty() ? "" : " of " + group,
+          kept);
     }
-    LOG.error(
-        "the cluster has lost entries {} to {}{}, which were committed; those that this node has are kept in {}",
-        first,
-        last.index(),
-        group.isEmpty() ? "" : " of " + group,
-        kept);
     refresh();
   }
 

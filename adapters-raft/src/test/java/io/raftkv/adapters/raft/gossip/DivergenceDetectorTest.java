@@ -74,4 +74,11 @@ final class DivergenceDetectorTest {
     assertEquals(Verdict.FINE, reported("n4", false));
     assertEquals(1, divergence.mismatches());
   }
+
+  @Test
+  void aRepairedStateEndsTheMismatchWithoutAFurtherEntry() {
+    assertEquals(Verdict.FINE, reported("n2", false));
+    assertEquals(Verdict.FINE, reported("n2", true));
+    assertEquals(0, divergence.mismatches());
+  }
 }

@@ -2,6 +2,8 @@ package io.raftkv.adapters.raft.read;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.mock;
@@ -9,6 +11,7 @@ import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.RaftThreads;
 import io.raftkv.adapters.raft.group.ServingState;
 import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.message.PeerMessage;
@@ -17,8 +20,10 @@ import io.raftkv.adapters.raft.replica.AppliedIndex;
 import io.raftkv.adapters.raft.replica.Members;
 import io.raftkv.adapters.raft.replica.Replica;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Leadership;
 import io.raftkv.application.batching.EventLoops;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -29,11 +34,14 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
+import org.mockito.ArgumentCaptor;
 
 /** Reads that come on an event loop. */
 final class ReadIndexBarrierTest {
   private final LocalIdentity identity = mock();
   private final PeerCalls peers = mock();
+  private final RaftThreads threads = mock();
+  private final ServingState serving = new ServingState("");
   private final CurrentReplica current = mock();
   private final LeaderConfirmation confirmation = mock();
   private final List<CompletableFuture<OptionalLong>> rounds = new ArrayList<>();
@@ -42,12 +50,12 @@ final class ReadIndexBarrierTest {
   private final ReadIndexBarrier barrier =
       new ReadIndexBarrier(
           identity,
-          new ServingState(""),
+          serving,
           current,
           peers,
           confirmation,
           new AppliedIndex(),
-          mock(),
+          threads,
           mock(),
           Duration.ZERO,
           Duration.ZERO);
@@ -119,9 +127,47 @@ final class ReadIndexBarrierTest {
     Replica restored = mock();
     when(restored.confirmingTerm()).thenReturn(-1L);
     when(current.get()).thenReturn(restored);
-    when(peers.call(any(), any(), any())).thenReturn(new CompletableFuture<>());
-    var _ = read();
-    endTurn();
+    when(peers.call(any(), any(), any()))
+        .thenReturn(CompletableFuture.completedFuture(new PeerMessage.ReadAt(7)));
+    assertEquals(Refusal.TIMED_OUT, barrier.reach().join().refusal(), "entry 7 is not applied");
     verify(peers).call("a2", new PeerMessage.ReadIndex(cluster, "n1", -1, 0), Duration.ZERO);
+  }
+
+  @Test
+  void readsGoOnAfterARoundWithoutALeader() {
+    var refused = barrier.reach();
+    rounds.getFirst().complete(OptionalLong.empty());
+    assertEquals(Refusal.NO_LEADER, refused.resultNow().refusal());
+
+    var later = barrier.reach();
+    assertEquals(1, rounds.size());
+    ArgumentCaptor<Runnable> retry = ArgumentCaptor.captor();
+    verify(threads).after(any(), retry.capture());
+    retry.getValue().run();
+    rounds.getLast().complete(OptionalLong.of(0));
+    assertNull(later.resultNow().refusal());
+  }
+
+  @Test
+  void aNodeWithWrongDataServesNotEvenStaleReads() {
+    for (Refusal refusal : List.of(Refusal.DIVERGED, Refusal.REMOVED, Refusal.DISK_FULL)) {
+      serving.stop(refusal, "");
+      assertEquals(refusal == Refusal.DISK_FULL ? null : refusal, barrier.unavailableReason());
+      serving.resume(refusal);
+    }
+  }
+
+  @Test
+  void onlyTheTermOfAVoterConfirmsALeader() {
+    var voters = LeaderConfirmation.overNetwork(identity, current, peers, threads, Duration.ZERO);
+    when(identity.clusterId()).thenReturn(new UUID(1, 1));
+    when(current.term()).thenReturn(4L);
+    when(peers.call(any(), any(), any()))
+        .thenReturn(CompletableFuture.completedFuture(new PeerMessage.Term(3)))
+        .thenReturn(CompletableFuture.failedFuture(new IOException("silent")));
+    assertEquals(3, voters.termAt("a2").join());
+    assertEquals(-1, voters.termAt("a2").join());
+    assertEquals(4, voters.term());
+    assertNotNull(voters.info());
   }
 }

@@ -102,7 +102,7 @@ final class GuardedReplicaTest {
 
   @Test
   void ratisGetsNoMessageThatWouldHideLostWrites() throws IOException {
-    var append = AppendEntriesRequestProto.getDefaultInstance();
+    var append = AppendEntriesRequestProto.newBuilder().setLeaderCommit(-1).build();
     IOException lost = new IOException("the leader lacks an entry");
     doThrow(lost).when(leaders).check(NOTICE);
     doThrow(lost).when(leaders).check(append);

@@ -182,7 +182,7 @@ final class DamagedFilesTest {
         for (Map<Path, ByteBuffer> files : earlier) {
           ByteBuffer former = files.get(file);
           if (former != null && !former.equals(ByteBuffer.wrap(bytes))) {
-            Files.write(file, former.array());
+            TwoHolders.write(file, former);
             return;
           }
         }

@@ -145,9 +145,15 @@ final class TwoHolders implements AutoCloseable {
         if (path.endsWith("flushed")) {
           Files.createLink(path, link(name));
         }
-        Files.write(path, file.getValue().array());
+        write(path, file.getValue());
       }
     }
+  }
+
+  static void write(Path file, ByteBuffer content) throws IOException {
+    byte[] bytes = new byte[content.remaining()];
+    content.get(0, bytes);
+    Files.write(file, bytes);
   }
 
   @Override

@@ -281,7 +281,7 @@ final class ConvertTest {
   }
 
   /**
-   * These clusters grew by two learners that were promoted. The database of 3.5.16 still lists them
+   * The clusters grew by two learners that were promoted. The database of 3.5.16 still lists them
    * as learners. Except in {@code 3.5-log}, m3 began with a snapshot from its leader.
    */
   @ParameterizedTest
