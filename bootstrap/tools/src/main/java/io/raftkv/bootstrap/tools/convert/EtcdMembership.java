@@ -43,7 +43,7 @@ record EtcdMembership(List<EtcdMember> presumed, @Nullable String doubt, EtcdPee
       MemberChanges changes = new MemberChanges(snapshot, inDatabase);
       log.read(snapshot.index(), changes);
       if (log.continues(snapshot.index(), snapshot.term())) {
-        return of(changes, log, Math.max(applied, log.commitIndex()));
+        return of(changes, inDatabase, log, Math.max(applied, log.commitIndex()));
       }
     }
     return new EtcdMembership(
@@ -54,7 +54,8 @@ record EtcdMembership(List<EtcdMember> presumed, @Nullable String doubt, EtcdPee
         peers(log, inDatabase, inDatabase.stream()));
   }
 
-  private static EtcdMembership of(MemberChanges changes, EtcdLog log, long committed) {
+  private static EtcdMembership of(
+      MemberChanges changes, List<EtcdMember> inDatabase, EtcdLog log, long committed) {
     MemberChanges.State state = changes.at(committed);
     Map<Long, String> voters = voters(state);
     String doubt = null;
@@ -63,12 +64,22 @@ record EtcdMembership(List<EtcdMember> presumed, @Nullable String doubt, EtcdPee
     } else if (!voters.equals(voters(changes.at(Long.MAX_VALUE)))) {
       doubt = "its log ends with a change of the voting members that may have been committed";
     }
-    List<EtcdMember> members = List.copyOf(state.members().values());
+    List<EtcdMember> members =
+        state.members().values().stream().map(one -> named(one, inDatabase)).toList();
     return new EtcdMembership(
         members,
         doubt,
         peers(
             log, members, changes.mentioned().filter(one -> !state.removed().contains(one.id()))));
+  }
+
+  /** A restore by etcdutl 3.7 writes the names only into the database. */
+  private static EtcdMember named(EtcdMember member, List<EtcdMember> inDatabase) {
+    return inDatabase.stream()
+        .filter(one -> one.id() == member.id() && member.name().isEmpty())
+        .map(one -> new EtcdMember(member.id(), one.name(), member.urls(), member.isLearner()))
+        .findAny()
+        .orElse(member);
   }
 
   private static Map<Long, String> voters(MemberChanges.State state) {

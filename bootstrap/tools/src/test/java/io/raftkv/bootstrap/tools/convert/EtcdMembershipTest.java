@@ -185,4 +185,15 @@ final class EtcdMembershipTest {
     entry(ADD, 2, "{}");
     assertUnknown("lack the address", 2);
   }
+
+  @Test
+  void theDatabaseNamesOnlyMembersThatHaveNoName() throws IOException {
+    entry(ADD, 2, "{\"peerURLs\":[\"http://b:1\"],\"name\":\"logged\"}");
+    inDatabase.add(new EtcdMember(1, "restored", List.of(), true));
+    inDatabase.add(new EtcdMember(2, "outdated", List.of(), true));
+    assertEquals(
+        List.of("restored", "logged"),
+        read(index).members().stream().map(EtcdMember::name).toList());
+    assertEquals("a:1 b:1", members(index));
+  }
 }
