@@ -229,6 +229,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
             applied,
             divergence,
             supervisor,
+            gossip::leaveAsOldCopy,
             threads,
             observer);
     logLimiter = new LogLimiter(network.shardLimits(), this::snapshotEarly);

@@ -38,7 +38,10 @@ public record Quorum(List<String> responding, List<String> silent) {
     String who = names(silent) + (silent.size() == 1 ? " does not answer" : " do not answer");
     String others = names(responding) + (responding.size() == 1 ? " answers" : " answer");
     return isMajority()
-        ? who + ", but " + others + ", so an election should end within seconds"
+        ? who
+            + ", but "
+            + others
+            + ", so an election should end within seconds; if not, their logs say why"
         : who
             + "; "
             + needed()

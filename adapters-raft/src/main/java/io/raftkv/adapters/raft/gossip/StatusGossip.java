@@ -260,7 +260,7 @@ public final class StatusGossip {
     if (isExpectedBy(report)) {
       threads.work(() -> abandonOwnCluster("the data are lost"));
     } else if (!caller.isForeign() && showsOldCopy(report)) {
-      threads.work(() -> abandonOwnCluster("its folder is a copy from before the others joined"));
+      leaveAsOldCopy();
     }
     if (identity.member() == null && isExpectedByUnlisted(report)) {
       joinState.setExpectedBy(report.nodeId());
@@ -444,6 +444,11 @@ public final class StatusGossip {
     if (info != null && info.leaderReady() && info.members().replicas().size() == 1) {
       ledAloneAt = info.members().index();
     }
+  }
+
+  /** Takes a node out for good that has led alone beside its cluster. Does not block. */
+  public void leaveAsOldCopy() {
+    threads.work(() -> abandonOwnCluster("its folder is a copy from before the others joined"));
   }
 
   private void abandonOwnCluster(String cause) {

@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -49,6 +50,7 @@ public final class ReplicaEventHandler implements ReplicaEvents {
   private final AppliedIndex applied;
   private final DivergenceDetector divergence;
   private final ReplicaSupervisor supervisor;
+  private final Runnable leaveAsOldCopy;
   private final RaftThreads threads;
   private final RaftObserver observer;
   private final ElectionHistory elections = new ElectionHistory();
@@ -63,6 +65,7 @@ public final class ReplicaEventHandler implements ReplicaEvents {
       AppliedIndex applied,
       DivergenceDetector divergence,
       ReplicaSupervisor supervisor,
+      Runnable leaveAsOldCopy,
       RaftThreads threads,
       RaftObserver observer) {
     this.group = group;
@@ -74,6 +77,7 @@ public final class ReplicaEventHandler implements ReplicaEvents {
     this.applied = applied;
     this.divergence = divergence;
     this.supervisor = supervisor;
+    this.leaveAsOldCopy = leaveAsOldCopy;
     this.threads = threads;
     this.observer = observer;
   }
@@ -188,6 +192,10 @@ public final class ReplicaEventHandler implements ReplicaEvents {
 
   @Override
   public void diverged() {
+    if (group.isEmpty() && current.members().replicas().equals(Set.of(identity.nodeId()))) {
+      leaveAsOldCopy.run(); // after a restart it would lead alone again
+      return;
+    }
     serving.stop(
         Refusal.DIVERGED,
         "it has applied writes that the cluster has lost; see WritesLost in the runbook");

@@ -9,9 +9,12 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
+import io.raftkv.adapters.raft.group.CurrentReplica;
 import io.raftkv.adapters.raft.group.RaftThreads;
 import io.raftkv.adapters.raft.group.ServingState;
+import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.replica.AppliedIndex;
+import io.raftkv.adapters.raft.replica.Members;
 import io.raftkv.application.api.Refusal;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
@@ -20,11 +23,15 @@ import org.mockito.ArgumentCaptor;
 /** Tests of what a node does upon the events of its replica. */
 final class ReplicaEventHandlerTest {
   private final AppliedIndex applied = mock();
+  private final LocalIdentity identity = mock();
+  private final CurrentReplica current = mock();
+  private final Runnable leave = mock();
   private final RaftThreads threads = mock();
   private final ServingState serving = new ServingState("");
   private final ReplicaEventHandler handler =
       new ReplicaEventHandler(
-          "", mock(), serving, mock(), mock(), mock(), applied, mock(), mock(), threads, mock());
+          "", identity, serving, current, mock(), mock(), applied, mock(), mock(), leave, threads,
+          mock());
 
   @Test
   void aBrokenRuleTakesTheNodeOutOfService() {
@@ -52,5 +59,17 @@ final class ReplicaEventHandlerTest {
 
     assertFalse(handler.fetchSnapshot("n2:1", 101).isDone());
     verify(threads).work(any());
+  }
+
+  @Test
+  void aNodeWithLostWritesStopsOrLeavesIfItHasLedAlone() {
+    Members alone = Members.NONE.with("n1", "a", false);
+    when(identity.nodeId()).thenReturn("n1");
+    when(current.members()).thenReturn(alone, alone.with("n2", "b", false));
+    handler.diverged();
+    assertNull(serving.refusal());
+    handler.diverged();
+    assertEquals(Refusal.DIVERGED, serving.refusal());
+    verify(leave).run();
   }
 }
