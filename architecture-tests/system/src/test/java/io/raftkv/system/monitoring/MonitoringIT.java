@@ -54,6 +54,9 @@ final class MonitoringIT {
           "raftkv_response_memory_bytes",
           "raftkv_responses_refused_total",
           "raftkv_responses_dropped_total",
+          // These need an overload; AdmissionMetersTest has one.
+          "raftkv_admission_refused_total",
+          "raftkv_admission_waiting_bytes",
           // These need values on disk; ValuesOnDiskIT and ValueFilesTest have some.
           "raftkv_value_files_bytes",
           "raftkv_value_reads_total",

@@ -213,7 +213,7 @@ final class ClusterCreationTest {
     Files.writeString(
         MemberSnapshots.memberFile(nodes.data("n3")),
         other
-            .replaceAll("(?m)^peer\\..*\n", "")
+            .replaceAll("(?m)^(checksum=|peer\\.).*\n", "")
             .replaceAll("(?m)^node_id=.*", "node_id=n3")
             .replaceAll("(?m)^incarnation=.*", "incarnation=" + new UUID(7, 7) + "@1000")
             .replaceAll("(?m)^pending=.*", "pending=true")
@@ -297,7 +297,9 @@ final class ClusterCreationTest {
     Files.move(file, aside);
     String reason = refusal("n1", nodes.together());
     assertTrue(reason.contains("bring the data folder back"), reason);
-    Files.writeString(file, Files.readString(aside).replace("node_id=n1", "node_id=n7"));
+    Files.writeString(
+        file,
+        Files.readString(aside).replaceAll("checksum=.*", "").replace("node_id=n1", "node_id=n7"));
     reason = refusal("n1", nodes.together());
     assertTrue(reason.contains("belongs to the node n7, not to n1"), reason);
     Files.delete(file);

@@ -220,7 +220,7 @@ final class RejoinIT {
     Files.writeString(
         MemberSnapshots.memberFile(nodes.data("n3")),
         member
-            .replaceAll("(?m)^peer\\..*\n", "")
+            .replaceAll("(?m)^(checksum=|peer\\.).*\n", "")
             .replaceAll("(?m)^pending=.*", "pending=true")
             .replaceAll("(?m)^joined=.*", "joined=false"));
     start(ALL);
