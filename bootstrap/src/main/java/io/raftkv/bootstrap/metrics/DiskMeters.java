@@ -1,8 +1,8 @@
 package io.raftkv.bootstrap.metrics;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.raftkv.adapters.storage.disk.NioFolder;
 import java.io.IOException;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -79,7 +79,6 @@ public final class DiskMeters {
     if (!Files.exists(folder)) {
       return null;
     }
-    FileStore store = Files.getFileStore(folder);
-    return new Room(store.getUsableSpace(), store.getTotalSpace());
+    return new Room(NioFolder.existing(folder).usableBytes(), folder.toFile().getTotalSpace());
   }
 }

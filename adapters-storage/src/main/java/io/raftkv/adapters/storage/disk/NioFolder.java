@@ -186,7 +186,14 @@ public final class NioFolder implements Folder {
 
   @Override
   public long usableBytes() throws IOException {
-    return Files.getFileStore(path).getUsableSpace();
+    return usableBytes(path);
+  }
+
+  /** Avoids {@link Files#getFileStore}, which finds no mount point in a chroot. */
+  private static long usableBytes(Path folder) throws IOException {
+    long bytes = folder.toFile().getUsableSpace();
+    boolean hasFailed = bytes == 0 && folder.toFile().getTotalSpace() == 0;
+    return hasFailed ? Files.getFileStore(folder).getUsableSpace() : bytes; // to learn the cause
   }
 
   @Override
@@ -278,7 +285,7 @@ public final class NioFolder implements Folder {
   private static boolean isDiskFull(Path file) {
     try {
       Path folder = file.toAbsolutePath().getParent();
-      return folder != null && Files.getFileStore(folder).getUsableSpace() == 0;
+      return folder != null && usableBytes(folder) == 0;
     } catch (IOException unknown) {
       return false;
     }
