@@ -268,4 +268,25 @@ final class StartCombinationsTest {
     assertEquals(ids.get(0), ids.get(1));
     assertEquals(5, Set.copyOf(ids).size());
   }
+
+  @Test
+  void aMemberWithAnEmptyLogLeadsAloneOnlyIfItsSettingsSaySo() {
+    var log =
+        new StoredLog(
+            LOG,
+            Member.create("n1", new UUID(1, 2), INITIAL),
+            new Stored.Valid<>(0L),
+            new Stored.Absent<>(),
+            new Stored.Absent<>(),
+            false,
+            new LogScan.Result.Sound(0, -1, 0, null),
+            null,
+            LogPosition.NONE);
+    var stored = new StoredReplica(log, List.of(), null, List.of());
+    assertEquals(
+        List.of(ALONE, PAIR, Map.of(), Map.of()),
+        MODES.stream()
+            .map(mode -> ((Decision.Resume) check(mode).decide(stored)).members())
+            .toList());
+  }
 }
