@@ -28,6 +28,7 @@ import io.raftkv.application.watch.WatchReads;
 import io.raftkv.domain.changelog.ChangeCursor;
 import io.raftkv.domain.changelog.GroupChanges;
 import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.dedup.RequestLimits;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.history.DamagedHistoryException;
@@ -41,6 +42,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -68,6 +70,7 @@ public final class Group {
   private final Snapshots snapshots;
   private final WatchHub watches;
   private final ValueEraser eraser;
+  private volatile boolean isStarted;
   private final CleanupTask cleanup;
   private volatile ReplicatedState state;
   private volatile HistoryReach historyReach = HistoryReach.UNKNOWN;
@@ -116,7 +119,7 @@ public final class Group {
     this.replication = replication.apply(stateMachine::view);
     commit =
         new GroupCommit(this.replication.log(), options.commit(), environment.clock(), nanoTime);
-    readGate = new ReadGate(this.replication.barrier(), this.replication::readUnapplied);
+    readGate = new ReadGate(this.replication.barrier(), this::readUnapplied);
     recentBarrier = new RecentBarrier(readGate, nanoTime);
     leaseExpirer =
         new LeaseExpirer(stateMachine, this.replication.leaderTerm(), commit::submit, nanoTime);
@@ -157,6 +160,11 @@ public final class Group {
     values.repairFrom(
         this.replication.valueReplicas(stateMachine), stateMachine, this::replaceSnapshots);
     eraser = new ValueEraser(this, values);
+  }
+
+  /** Returns false until the start has loaded the snapshot and found the log. */
+  private CompletableFuture<Boolean> readUnapplied(Consumer<CommandBatch> reader) {
+    return isStarted ? replication.readUnapplied(reader) : CompletableFuture.completedFuture(false);
   }
 
   /** Replaces all snapshots of this node by new ones, and returns whether that worked. Blocks. */
@@ -205,6 +213,7 @@ public final class Group {
   public LogStart start() throws IOException {
     LogStart start = replication.start(state);
     if (start instanceof LogStart.Ready) {
+      isStarted = true;
       var _ = readGate.whenCaughtUp(); // completes at once if there are no peers
       if (readGate.hasCaughtUp()) {
         removeExpiredKeys();

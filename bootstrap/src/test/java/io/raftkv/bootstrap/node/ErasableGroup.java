@@ -50,6 +50,10 @@ final class ErasableGroup implements ReplicatedLog, ValueLog {
   private final InMemoryReplicatedLog log = new InMemoryReplicatedLog(entries);
 
   ErasableGroup() {
+    this(true);
+  }
+
+  ErasableGroup(boolean starts) {
     InstantSource clock = InstantSource.system();
     var commit =
         new CommitOptions(true, 100, 1 << 20, Duration.ZERO, 100, 1 << 26, Duration.ofMinutes(1));
@@ -66,6 +70,9 @@ final class ErasableGroup implements ReplicatedLog, ValueLog {
             RealTime.environment(clock),
             ForkJoinPool.commonPool(),
             WatchObserver.NONE);
+    if (!starts) {
+      return;
+    }
     try {
       var _ = group.start();
     } catch (IOException e) {

@@ -133,19 +133,20 @@ final class AccessSwitchIT {
     return node.client().with("Authorization", "Bearer " + token);
   }
 
-  /** Restarts one node alone, and returns what it answers to anonymous requests for its state. */
-  private static List<Integer> statusesWithoutAQuorum(ClusterNode node) throws IOException {
+  /** Restarts one node alone, and checks what it answers to anonymous requests for its state. */
+  private static void assertStatusWithoutAQuorum(int expected, ClusterNode node)
+      throws IOException {
     for (ClusterNode one : cluster.nodes()) {
       one.kill();
     }
     node.restart();
     Await.until(ClusterProcesses.START, "it listens", () -> node.client().get("/").status() == 200);
-    List<Integer> statuses =
+    List<NodeResponse> responses =
         List.of(
-            node.client().within(Duration.ofSeconds(40)).get("/admin/backup").status(),
-            node.client().get("/admin/top").status(),
-            node.client().get("/cluster/shards").status(),
-            node.client().post("/admin/debug?seconds=0", "").status());
+            node.client().within(Duration.ofSeconds(40)).get("/admin/backup"),
+            node.client().get("/admin/top"),
+            node.client().get("/cluster/shards"),
+            node.client().post("/admin/debug?seconds=0", ""));
     for (ClusterNode other : cluster.nodes()) {
       if (!other.equals(node)) {
         other.restart();
@@ -157,7 +158,7 @@ final class AccessSwitchIT {
           one + " is ready",
           () -> one.client().get("/ready").status() == 200);
     }
-    return statuses;
+    responses.forEach(response -> assertEquals(expected, response.status(), response::toString));
   }
 
   @Test
@@ -168,9 +169,9 @@ final class AccessSwitchIT {
         done(etcd(node, "auth/authenticate", "{\"name\":\"root\",\"password\":\"r\"}"))
             .json()
             .text("token");
-    assertEquals(List.of(503, 503, 503, 503), statusesWithoutAQuorum(node));
+    assertStatusWithoutAQuorum(503, node);
     var _ = done(etcd(node, "auth/disable", "{}", "Authorization", token));
     var _ = done(node.client().get("/keys"));
-    assertEquals(List.of(200, 200, 200, 200), statusesWithoutAQuorum(node));
+    assertStatusWithoutAQuorum(200, node);
   }
 }
