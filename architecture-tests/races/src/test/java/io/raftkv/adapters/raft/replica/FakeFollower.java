@@ -31,6 +31,10 @@ final class FakeFollower implements PeerChannel {
 
   long lastIndex;
   long commitIndex;
+
+  /** The term of the last notice of a snapshot; 0 if none has come. */
+  long noticeTerm;
+
   private final Queue<Call> calls = new ArrayDeque<>();
 
   private record Call(
@@ -118,6 +122,7 @@ final class FakeFollower implements PeerChannel {
   @Override
   public CompletableFuture<InstallSnapshotReplyProto> notifyInstallSnapshot(
       InstallSnapshotRequestProto request, Duration deadline) {
-    throw new UnsupportedOperationException();
+    noticeTerm = request.getLeaderTerm();
+    return CompletableFuture.failedFuture(new IOException("connection reset"));
   }
 }

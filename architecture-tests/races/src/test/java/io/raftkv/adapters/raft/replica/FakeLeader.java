@@ -15,9 +15,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.DivisionProperties;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.TimelessFollowerInfo;
 import org.apache.ratis.server.leader.FollowerInfo;
@@ -39,6 +42,7 @@ final class FakeLeader implements InvocationHandler, FollowerAppender.Transport 
     DivisionInfo.class,
     DivisionProperties.class,
     RaftLog.class,
+    RaftConfiguration.class,
     LeaderState.class
   };
 
@@ -49,6 +53,8 @@ final class FakeLeader implements InvocationHandler, FollowerAppender.Transport 
   private final FollowerInfo progress = new TimelessFollowerInfo();
   private final AtomicLong nextIndex = new AtomicLong(1);
   private volatile long commitIndex;
+  private volatile long term = 1;
+  private long startIndex;
 
   FakeLeader(Semaphore wakeUps) {
     Object ratis =
@@ -69,6 +75,16 @@ final class FakeLeader implements InvocationHandler, FollowerAppender.Transport 
     appender.notifyLogAppender();
   }
 
+  /** Adds entries, and removes those that the follower needs next. */
+  void purgeLog() {
+    nextIndex.set(10);
+    startIndex = 9;
+  }
+
+  void followSuccessor() {
+    term = 2;
+  }
+
   private void commit() {
     commitIndex = progress.getMatchIndex();
     appender.notifyLogAppender();
@@ -87,13 +103,21 @@ final class FakeLeader implements InvocationHandler, FollowerAppender.Transport 
   @Override
   public @Nullable Object invoke(Object ratis, Method method, Object[] arguments) {
     return switch (method.getName()) {
-      case "getRaftServer", "getInfo", "properties", "getRaftLog" -> ratis;
+      case "getRaftServer", "getInfo", "properties", "getRaftLog", "getRaftConf" -> ratis;
       case "getProperties" -> untraced(RaftProperties::new);
       case "minRpcTimeoutMs" -> 3_600_000;
       case "isAlive", "isOpened" -> true;
-      case "isLeader" -> leads;
+      case "isLeader" -> leads && term == 1;
+      case "getCurrentTerm" -> term;
+      case "getMemberId" ->
+          untraced(
+              () ->
+                  RaftGroupMemberId.valueOf(
+                      RaftPeerId.valueOf("leader"), RaftGroupId.emptyGroupId()));
+      case "getCurrentPeers", "getPreviousPeers" -> List.of();
       case "isFollowerBootstrapping" -> false;
-      case "getStartIndex" -> 0L;
+      case "getLogEntryIndex" -> 0L;
+      case "getStartIndex" -> startIndex;
       case "getNextIndex" -> nextIndex.get();
       case "getLastCommittedIndex" -> commitIndex;
       case "getTermIndex" -> untraced(() -> TermIndex.valueOf(1, (Long) arguments[0]));
@@ -106,7 +130,13 @@ final class FakeLeader implements InvocationHandler, FollowerAppender.Transport 
         }
         yield null;
       }
-      case "getThreadGroup", "checkHealth", "onAppendEntriesReply" -> null;
+      case "checkHealth" -> {
+        if (startIndex > 0) {
+          leads = false; // the appender would repeat its notice without a pause
+        }
+        yield null;
+      }
+      case "getThreadGroup", "onAppendEntriesReply" -> null;
       case "equals" -> false; // Lincheck compares each receiver with its own objects
       case "toString" -> "leader";
       case "getStateMachine" -> null; // so no cache counts the entries

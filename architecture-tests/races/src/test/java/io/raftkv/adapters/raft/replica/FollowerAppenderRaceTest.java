@@ -1,6 +1,7 @@
 package io.raftkv.adapters.raft.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.raftkv.races.Race;
 import java.time.Duration;
@@ -64,6 +65,23 @@ final class FollowerAppenderRaceTest {
           thread.leader.deadline = Duration.ofHours(1);
           thread.run();
           thread.assertCommitted(2);
+        });
+  }
+
+  /** The follower would take this node for the leader of term 2, and refuse the real one. */
+  @Test
+  void aDeposedLeaderSendsNoNoticeWithTheTermOfItsSuccessor() {
+    AppenderThread undisturbed = new AppenderThread();
+    undisturbed.leader.purgeLog();
+    undisturbed.runOneTurn();
+    assertEquals(1, undisturbed.follower.noticeTerm);
+    Race.explore(
+        30,
+        () -> {
+          AppenderThread thread = new AppenderThread();
+          thread.leader.purgeLog();
+          Race.run(thread::runOneTurn, thread.leader::followSuccessor);
+          assertNotEquals(2, thread.follower.noticeTerm);
         });
   }
 

@@ -1,23 +1,17 @@
 package io.raftkv.adapters.raft.replica;
 
 import static io.raftkv.races.Race.untraced;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.adapters.raft.log.LogPosition;
 import io.raftkv.races.Fields;
 import io.raftkv.races.Race;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
-import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.impl.ThreadlessServer;
-import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.statemachine.StateMachine;
-import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
-import org.jspecify.annotations.Nullable;
+import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.server.impl.Configurations;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -28,8 +22,7 @@ import org.junit.jupiter.api.Test;
 final class ReplicaInfoRaceTest {
   @BeforeAll
   static void loadClasses() {
-    Race.trace(Node.class, Replica.class);
-    new Node("n1").followSuccessor(); // Lincheck limits the time of each interleaving
+    RacingReplica.loadClasses();
   }
 
   @Test
@@ -55,8 +48,8 @@ final class ReplicaInfoRaceTest {
     Race.explore(
         30,
         () -> {
-          Node node = untraced(() -> new Node("n2"));
-          Race.run(node::followSuccessor, () -> node.check(rule));
+          RacingReplica node = untraced(() -> new RacingReplica("n2"));
+          Race.run(node::followSuccessor, () -> check(node, rule));
         });
   }
 
@@ -64,53 +57,45 @@ final class ReplicaInfoRaceTest {
     Race.explore(
         60,
         () -> {
-          Node node = untraced(() -> new Node(leader));
-          Race.run(() -> node.check(rule), node::followSuccessor);
+          RacingReplica node = untraced(() -> new RacingReplica(leader));
+          Race.run(() -> check(node, rule), node::followSuccessor);
         });
   }
 
-  /** The replica n1. A proxy stands for its log and its state machine. */
-  private static final class Node implements InvocationHandler {
-    private static final Class<?>[] INTERFACES = {RaftLog.class, StateMachine.class};
-    private static final RaftPeerId SUCCESSOR = RaftPeerId.valueOf("n3");
-    private static final TermIndex SNAPSHOT = TermIndex.valueOf(1, 10);
-    private static final TermIndex ENTRY = TermIndex.valueOf(2, 11);
+  @Test
+  void aRestoredCopyNeverConfirmsWithItsOldTerm() {
+    Race.explore(
+        20,
+        () -> {
+          RacingReplica node = untraced(() -> new RacingReplica("n2"));
+          node.limit.require(LogPosition.UNKNOWN);
+          Race.run(
+              () -> assertNotEquals(1, node.replica.confirmingTerm()),
+              () -> {
+                node.followSuccessor();
+                node.limit.require(LogPosition.NONE);
+              });
+        });
+  }
 
-    private final Replica replica = Fields.allocate(Replica.class);
-    private final ThreadlessServer server;
-    private volatile boolean hasEntry;
+  @Test
+  void aChangeOfMembersNeverReplacesALaterList() {
+    SetConfigurationRequest request = Fields.allocate(SetConfigurationRequest.class);
+    Race.explore(
+        20,
+        () -> {
+          RacingReplica node = untraced(() -> new RacingReplica("n1"));
+          Race.run(
+              () -> {
+                var _ = Configurations.replace(node.server, 0, request);
+              },
+              node.server::changeMembers);
+          assertFalse(node.server.hasReplacedLaterMembers);
+        });
+  }
 
-    Node(String leader) {
-      Object log = Proxy.newProxyInstance(Node.class.getClassLoader(), INTERFACES, this);
-      server =
-          ThreadlessServer.ledBy(RaftPeerId.valueOf(leader), (RaftLog) log, (StateMachine) log);
-      Fields.set(replica, "division", server);
-      var _ = replica.members(); // cached, so that Lincheck does not trace their conversion
-    }
-
-    void followSuccessor() {
-      server.follow(SUCCESSOR, 2);
-      hasEntry = true;
-    }
-
-    void check(Predicate<ReplicaInfo> rule) {
-      ReplicaInfo info = Objects.requireNonNull(replica.info(false));
-      assertTrue(rule.test(info), info::toString);
-    }
-
-    @Override
-    public @Nullable Object invoke(Object log, Method method, Object[] arguments) {
-      return switch (method.getName()) {
-        case "getLastEntryTermIndex" -> hasEntry ? ENTRY : null;
-        case "getLastAppliedTermIndex" -> hasEntry ? ENTRY : SNAPSHOT;
-        case "getLastCommittedIndex" -> hasEntry ? 11L : 10L;
-        case "getStartIndex" -> hasEntry ? 11L : -1L;
-        case "getSnapshotIndex" -> 10L;
-        case "getLatestSnapshot" -> untraced(() -> new FileListSnapshotInfo(List.of(), SNAPSHOT));
-        case "equals" -> false; // Lincheck compares each receiver with its own objects
-        case "toString" -> "log";
-        default -> throw new UnsupportedOperationException(method.getName());
-      };
-    }
+  private static void check(RacingReplica node, Predicate<ReplicaInfo> rule) {
+    ReplicaInfo info = Objects.requireNonNull(node.replica.info(false));
+    assertTrue(rule.test(info), info::toString);
   }
 }

@@ -12,12 +12,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.function.CheckedSupplier;
 
 /**
  * The replica n1, which changes its role and term by Ratis's own code. The constructors never run,
@@ -25,17 +29,29 @@ import org.apache.ratis.util.LifeCycle;
  */
 public final class ThreadlessServer extends RaftServerImpl {
   private static final RaftPeerId SELF = RaftPeerId.valueOf("n1");
-  private static final RaftConfigurationImpl MEMBERS =
-      RaftConfigurationImpl.newBuilder().setConf(List.of()).build();
+  private static final RaftConfigurationImpl FIRST_MEMBERS = members(0);
+  private static final RaftConfigurationImpl LATER_MEMBERS = members(11);
 
   static {
     Race.trace(ThreadlessServer.class, Info.class, State.class, RoleInfo.class);
   }
 
   private RaftLog log;
+  private volatile boolean hasLaterMembers;
+
+  /** Whether a change of members has begun after {@link #changeMembers}. */
+  public volatile boolean hasReplacedLaterMembers;
 
   private ThreadlessServer() throws IOException {
     super(null, null, null, null);
+  }
+
+  private static RaftConfigurationImpl members(long index) {
+    RaftPeer self = RaftPeer.newBuilder().setId(SELF).setAddress("n1:" + index).build();
+    return RaftConfigurationImpl.newBuilder()
+        .setConf(List.of(self))
+        .setLogEntryIndex(index)
+        .build();
   }
 
   /** Returns a replica in term 1 with this leader. If that is n1, it is ready. */
@@ -51,9 +67,7 @@ public final class ThreadlessServer extends RaftServerImpl {
         };
     role.transitionRole(leaderId.equals(SELF) ? RaftPeerRole.LEADER : RaftPeerRole.FOLLOWER);
     if (leaderId.equals(SELF)) {
-      Leader leader = allocate(Leader.class);
-      set(leader, "currentTerm", 1L);
-      set(role, "leaderState", new AtomicReference<>(leader));
+      set(role, "leaderState", new AtomicReference<>(leaderOf(1)));
     }
     ThreadlessServer server = allocate(ThreadlessServer.class);
     server.log = log;
@@ -64,6 +78,46 @@ public final class ThreadlessServer extends RaftServerImpl {
     set(server, "lifeCycle", new LifeCycle(SELF));
     set(server, "firstElectionSinceStartup", new AtomicBoolean());
     return server;
+  }
+
+  private static Leader leaderOf(long term) {
+    Leader leader = allocate(Leader.class);
+    set(leader, "currentTerm", term);
+    return leader;
+  }
+
+  /** Makes a follower the ready leader of a later term, in one step. */
+  public void lead(long term) {
+    var _ =
+        Race.untraced(
+            () -> {
+              set(getState(), "currentTerm", new AtomicLong(term));
+              getRole().transitionRole(RaftPeerRole.LEADER);
+              set(getRole(), "leaderState", new AtomicReference<>(leaderOf(term)));
+              return this;
+            });
+  }
+
+  /** Replaces the members of entry 0 by those of entry 11, under the lock that Ratis holds then. */
+  public synchronized void changeMembers() {
+    hasLaterMembers = true;
+  }
+
+  @Override
+  public synchronized CompletableFuture<RaftClientReply> setConfigurationAsync(
+      SetConfigurationRequest request) {
+    hasReplacedLaterMembers = hasLaterMembers;
+    return new CompletableFuture<>();
+  }
+
+  @Override
+  <R> CompletableFuture<R> executeSubmitServerRequestAsync(
+      CheckedSupplier<CompletableFuture<R>, IOException> request) {
+    try {
+      return request.get();
+    } catch (IOException e) {
+      return CompletableFuture.failedFuture(e);
+    }
   }
 
   /** Takes the steps with which a replica accepts the first message of a new leader. */
@@ -83,7 +137,7 @@ public final class ThreadlessServer extends RaftServerImpl {
 
   @Override
   public RaftConfigurationImpl getRaftConf() {
-    return MEMBERS;
+    return hasLaterMembers ? LATER_MEMBERS : FIRST_MEMBERS;
   }
 
   private static final class State extends ServerState {
