@@ -13,7 +13,6 @@ import io.raftkv.bootstrap.etcd.EtcdCommandLine;
 import io.raftkv.bootstrap.etcd.EtcdDataFlags;
 import io.raftkv.bootstrap.etcd.GatewayFlags;
 import io.raftkv.bootstrap.logging.LogSetup;
-import io.raftkv.bootstrap.node.EtcdPeerWait;
 import io.raftkv.bootstrap.node.Node;
 import io.raftkv.bootstrap.tools.EtcdStart;
 import io.raftkv.bootstrap.tools.Tools;
@@ -157,10 +156,9 @@ public final class Main {
         exceptionPolicy.cannotStart(reason, CANNOT_RUN);
       }
       ServiceStatus service = new ServiceStatus(node::status, node::hasPeers);
-      if ((asEtcd || advice != null) && service.awaitReady(advice)) {
+      if (service.awaitReady(advice)) {
         folder.served();
       }
-      new EtcdPeerWait(folder.configuration()).endOnceReady(() -> service.awaitReady(null));
       service.announceOnceReady(System.getenv("NOTIFY_SOCKET"), asEtcd);
       if (configuration.value(MemberSettings.STOP_WHEN_REMOVED)) {
         service.awaitRemoval();

@@ -64,28 +64,26 @@ public final class OfflineRaftMember implements OfflineMember {
 
   @Override
   public boolean hasLostMembership() {
-    Member member;
     try {
-      member = file.read();
+      if (file.read() == null) {
+        String[] logs = raftFolder.toFile().list();
+        return logs != null && logs.length > 0;
+      }
     } catch (NewerFormatException | FileSystemException notDamaged) {
       return false;
     } catch (IOException damaged) {
       return true;
     }
-    if (member == null) {
-      String[] logs = raftFolder.toFile().list();
-      return logs != null && logs.length > 0;
-    }
     try {
-      return stored().isLost();
+      return stored(-1).isLost();
     } catch (IOException unknown) {
       return false; // the caller would delete the files
     }
   }
 
-  private StoredLog stored() throws IOException {
+  private StoredLog stored(long covered) throws IOException {
     Member member = member();
-    return StoredLog.read(presentLog(member), member, file.impliesFlushMark(), -1);
+    return StoredLog.read(presentLog(member), member, file.impliesFlushMark(), covered);
   }
 
   private Member member() throws IOException {
@@ -142,7 +140,7 @@ public final class OfflineRaftMember implements OfflineMember {
     if (!Files.isDirectory(folder)) {
       return new Log.Missing(folder.toString());
     }
-    long acknowledged = stored().acknowledged();
+    long acknowledged = stored(-1).acknowledged();
     BatchReader reader = new BatchReader(codec, cipher, after, batches);
     return switch (reader.read(folder)) {
       case LogScan.Result.Damaged(String what) -> new Log.Damaged(what);
@@ -177,7 +175,7 @@ public final class OfflineRaftMember implements OfflineMember {
 
   @Override
   public @Nullable String rejectionReason() throws IOException {
-    return rejectionReason(stored().last().index(), List.of());
+    return rejectionReason(stored(-1).last().index(), List.of());
   }
 
   @Override
@@ -189,15 +187,19 @@ public final class OfflineRaftMember implements OfflineMember {
           + aside(member)
           + " by a recovery that was interrupted; run raftkv recover --force-new-cluster again";
     }
-    return StartCheck.rejectionReason(stored(), covered, skipped);
+    return StartCheck.rejectionReason(stored(covered), covered, skipped);
   }
 
   @Override
   public List<String> damagedFiles() throws IOException {
-    StoredLog log = stored();
+    StoredLog log = stored(-1);
     return log.isUnfinished()
         ? List.of()
-        : Stream.of(log.lostVoteReason(), damage(log.members()), damage(log.mark()))
+        : Stream.of(
+                log.lostVoteReason(),
+                damage(log.members()),
+                damage(log.mark()),
+                log.replacedDamage())
             .filter(Objects::nonNull)
             .toList();
   }
@@ -208,12 +210,12 @@ public final class OfflineRaftMember implements OfflineMember {
 
   @Override
   public @Nullable String incompleteLogReason(long end) throws IOException {
-    return stored().incompleteReason(end);
+    return stored(end).incompleteReason(end);
   }
 
   @Override
   public boolean hasPeers() throws IOException {
-    return stored().hasPeers();
+    return stored(-1).hasPeers();
   }
 
   @Override
@@ -239,13 +241,18 @@ public final class OfflineRaftMember implements OfflineMember {
     return member.pending() && Files.notExists(presentLog(member));
   }
 
+  /** Returns whether a leader has ever counted the node as a member. */
+  public boolean hasJoined() throws IOException {
+    return member().joined();
+  }
+
   /** Returns whether the node would start under this name as the only member of its cluster. */
   public boolean isOnlyMember(String nodeId) throws IOException {
     Member member = member();
     return !member.removed()
         && member.peers().isEmpty()
         && new ConfigurationFile(log(group(member))).namesOnly(nodeId)
-        && !(stored().mark() instanceof Stored.Damaged);
+        && !(stored(-1).mark() instanceof Stored.Damaged);
   }
 
   /** Moves the identity of a node that {@link #isNew} aside, with the beginnings of its log. */

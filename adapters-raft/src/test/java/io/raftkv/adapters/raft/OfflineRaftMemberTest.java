@@ -194,6 +194,26 @@ final class OfflineRaftMemberTest {
   }
 
   @Test
+  void damageInAReplacedSegmentIsReportedButStopsNothing()
+      throws IOException, UnreadableBytesException {
+    Files.delete(fill(segment()));
+    byte[] replaced = segment().bytes();
+    replaced[20] ^= 1;
+    Path closed = Files.write(log.resolve("log_0-3"), replaced);
+    Files.write(
+        log.resolve("log_inprogress_4"),
+        LogBytes.segment().batch(2, 4, "c".getBytes(StandardCharsets.UTF_8)).bytes());
+    List<LogEntry> seen = new ArrayList<>();
+    assertInstanceOf(OfflineMember.Log.Sound.class, node.read(3, seen::add));
+    assertEquals(List.of(new LogEntry(2, 4, batch("c"))), seen);
+    assertNull(node.rejectionReason(3, List.of()));
+    assertTrue(node.damagedFiles().getFirst().startsWith(closed + " is damaged"));
+
+    assertInstanceOf(OfflineMember.Log.Damaged.class, node.read(2, _ -> {}));
+    assertTrue(String.valueOf(node.rejectionReason(2, List.of())).contains(" is damaged"));
+  }
+
+  @Test
   void entryOfALaterVersionIsNotDamage() throws IOException {
     fill(segment().batch(2, 4, "!".getBytes(StandardCharsets.UTF_8)));
     String message =

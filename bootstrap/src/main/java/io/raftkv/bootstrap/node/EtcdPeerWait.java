@@ -2,12 +2,11 @@ package io.raftkv.bootstrap.node;
 
 import io.raftkv.adapters.raft.network.EtcdProbe;
 import io.raftkv.adapters.raft.network.EtcdProbe.Answer;
+import io.raftkv.adapters.storage.directory.ConversionMark;
 import io.raftkv.adapters.storage.directory.EtcdPeers;
-import io.raftkv.adapters.storage.offline.restore.Conversion;
 import io.raftkv.application.syntax.PeerSocket;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,26 +21,28 @@ import org.apache.logging.log4j.Logger;
 /**
  * The wait of a converted node for the end of its etcd cluster, at each start until it has served.
  */
-public final class EtcdPeerWait {
+final class EtcdPeerWait {
   private static final Logger LOG = LogManager.getLogger(EtcdPeerWait.class);
   private static final Duration PAUSE = Duration.ofMillis(500);
   private static final int ROUNDS_PER_WARNING = 20;
 
-  private final Configuration configuration;
-  private final Conversion conversion;
-
-  public EtcdPeerWait(Configuration configuration) {
-    this.configuration = configuration;
-    this.conversion = new Conversion(configuration.value(Settings.DATA_DIR));
-  }
+  private EtcdPeerWait() {}
 
   /** Blocks until the node may go on. Returns false if the node is stopped first. */
-  boolean await(Supplier<EtcdProbe> probes, BooleanSupplier isStopping) throws IOException {
-    EtcdPeers peers = conversion.etcdPeers();
+  static boolean await(
+      Configuration configuration,
+      ConversionMark converted,
+      Supplier<EtcdProbe> probes,
+      BooleanSupplier isStopping) {
+    EtcdPeers peers = converted.peers();
     if (peers.all().isEmpty()) {
       return true;
     }
-    boolean isAlone = isAlone();
+    var members =
+        converted.members().isEmpty()
+            ? configuration.value(Settings.INITIAL_CLUSTER)
+            : converted.members();
+    boolean isAlone = !configuration.value(Settings.RAFT_ENABLED) || members.size() <= 1;
     EtcdProbe probe = probes.get();
     List<String> last = List.of();
     for (long round = 0; !isStopping.getAsBoolean(); round++) {
@@ -58,13 +59,6 @@ public final class EtcdPeerWait {
       LockSupport.parkNanos(PAUSE.toNanos());
     }
     return false;
-  }
-
-  /** Returns whether the node may serve without the vote of another converted member. */
-  private boolean isAlone() throws IOException {
-    int converted = conversion.initialMembers().size();
-    return !configuration.value(Settings.RAFT_ENABLED)
-        || (converted > 0 ? converted : configuration.value(Settings.INITIAL_CLUSTER).size()) <= 1;
   }
 
   /**
@@ -88,20 +82,5 @@ public final class EtcdPeerWait {
       }
     }
     return reasons;
-  }
-
-  /**
-   * Frees later starts from the wait, so that a stray etcd cannot stop a cluster that has served.
-   *
-   * @param awaitReady blocks until the node serves, and returns false if it never will
-   */
-  public void endOnceReady(BooleanSupplier awaitReady) {
-    try {
-      if (!conversion.etcdPeers().all().isEmpty() && awaitReady.getAsBoolean()) {
-        conversion.forgetEtcdPeers();
-      }
-    } catch (IOException e) { // a node with a full disk must still serve
-      LOG.warn("the next start will ask again whether the peers run etcd", e);
-    }
   }
 }

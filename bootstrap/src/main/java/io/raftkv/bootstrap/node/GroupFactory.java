@@ -89,6 +89,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -507,12 +508,15 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
             turns));
   }
 
-  /** Returns a probe that trusts every server, since etcd counts with any certificate. */
-  EtcdProbe etcdProbe() {
-    return new EtcdProbe(
-        tls.peers().map(NodeTls::trustAllContext).orElse(null),
-        tls.peers().map(this::peerTls).map(PeerTls::source).orElse(null),
-        Duration.ofSeconds(2));
+  /** Works as {@link EtcdPeerWait#await}. etcd counts with any certificate, so all are trusted. */
+  boolean awaitEndOfEtcd(BooleanSupplier isStopping) {
+    Supplier<EtcdProbe> probe =
+        () ->
+            new EtcdProbe(
+                tls.peers().map(NodeTls::trustAllContext).orElse(null),
+                tls.peers().map(this::peerTls).map(PeerTls::source).orElse(null),
+                Duration.ofSeconds(2));
+    return EtcdPeerWait.await(configuration, directory.seedMark(), probe, isStopping);
   }
 
   private PeerTls peerTls(NodeTls own) {

@@ -131,7 +131,7 @@ public final class Node implements LocalServer {
       return failure;
     }
     try {
-      if (!new EtcdPeerWait(configuration).await(groups::etcdProbe, this::isStopping)) {
+      if (!groups.awaitEndOfEtcd(this::isStopping)) {
         return null;
       }
       StaleSocket.removeOfPeers(configuration);

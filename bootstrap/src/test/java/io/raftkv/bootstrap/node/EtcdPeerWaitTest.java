@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.raft.network.EtcdProbe;
 import io.raftkv.adapters.raft.network.EtcdProbe.Answer;
+import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.adapters.storage.directory.EtcdPeers;
 import io.raftkv.adapters.storage.offline.restore.Conversion;
 import io.raftkv.bootstrap.config.ConfigOutcome;
@@ -47,20 +48,16 @@ final class EtcdPeerWaitTest {
     assertEquals(awaited, String.join(" ", named));
   }
 
-  private EtcdPeerWait start(boolean inCluster) {
-    String[] flags = {"--storage.data-dir=" + data, "--raft.enabled=" + inCluster};
-    return new EtcdPeerWait(
-        assertInstanceOf(ConfigOutcome.Run.class, ConfigSource.load(flags, Map.of(), false, "1"))
-            .configuration());
-  }
-
   /** Returns whether a start goes on before it is stopped in its third round. */
-  private boolean goesOn(boolean inCluster) throws IOException {
+  private boolean goesOn(boolean inCluster) {
+    String[] flags = {"--storage.data-dir=" + data, "--raft.enabled=" + inCluster};
     AtomicInteger checks = new AtomicInteger();
-    return start(inCluster)
-        .await(
-            () -> new EtcdProbe(null, null, Duration.ofMillis(20)),
-            () -> checks.incrementAndGet() > 2);
+    return EtcdPeerWait.await(
+        assertInstanceOf(ConfigOutcome.Run.class, ConfigSource.load(flags, Map.of(), false, "1"))
+            .configuration(),
+        DataDirectory.read(data).seedMark(),
+        () -> new EtcdProbe(null, null, Duration.ofMillis(20)),
+        () -> checks.incrementAndGet() > 2);
   }
 
   @Test
@@ -73,13 +70,12 @@ final class EtcdPeerWaitTest {
       EtcdPeers peers = new EtcdPeers(-1, Set.of(address), Set.of());
       Conversion conversion = new Conversion(data);
       conversion.complete("", Map.of("a", "a:1", "b", address), "", peers);
-      assertEquals(peers, conversion.etcdPeers());
+      assertEquals(peers, conversion.found().seedMark().peers());
       assertTrue(goesOn(true));
       assertFalse(goesOn(false));
       conversion.complete("", Map.of("a", "a:1"), "", peers);
-      start(true).endOnceReady(() -> false);
       assertFalse(goesOn(true));
-      start(true).endOnceReady(() -> true);
+      conversion.markServed(false);
       assertTrue(goesOn(true));
     }
   }

@@ -144,7 +144,7 @@ final class HostedReplicaTest {
                 raft,
                 network,
                 new MemberSnapshots(
-                    folders.data(1), DataKeys.none(), GroupValues.off(), 1_000, meters),
+                    folders.data(1), DataKeys.none(), GroupValues.off(), 1_000, () -> 1, meters),
                 new StorageBatchCodec(),
                 RaftMeters.ofShard(registry, meters),
                 InstantSource.system()),

@@ -18,6 +18,7 @@ public final class BatchReader {
   private final long after;
   private final Consumer<LogEntry> batches;
   private @Nullable MalformedBytesException error;
+  private boolean hasTaken;
 
   /**
    * Creates a reader of batches in the codec's format.
@@ -33,14 +34,19 @@ public final class BatchReader {
   }
 
   /**
-   * Reads the whole log in the folder. An entry whose checksum is right, but whose batch this
-   * version cannot read, counts as damage: the entries after it cannot be applied.
+   * Reads the log in the folder, without damaged segments that have only skipped entries. An entry
+   * whose checksum is right, but whose batch this version cannot read, counts as damage: the
+   * entries after it cannot be applied.
    *
    * @throws UnreadableBytesException if a key is missing, or a later version has written an entry
    * @throws IOException if a file cannot be read
    */
   public LogScan.Result read(Path folder) throws IOException, UnreadableBytesException {
-    LogScan.Result result = new LogScan(folder).run(entry -> take(entry, folder));
+    LogScan scan = new LogScan(folder);
+    LogScan.Result result = scan.runAfter(-1, entry -> take(entry, folder));
+    if (result instanceof LogScan.Result.Damaged && !hasTaken) {
+      result = scan.runAfter(after, entry -> take(entry, folder)); // as a start does
+    }
     return switch (error) {
       case null -> result;
       case UnreadableBytesException unreadable -> throw unreadable;
@@ -61,6 +67,7 @@ public final class BatchReader {
     if (error != null || entry.getIndex() <= after || !entry.hasStateMachineLogEntry()) {
       return;
     }
+    hasTaken = true;
     try {
       batches.accept(
           new LogEntry(

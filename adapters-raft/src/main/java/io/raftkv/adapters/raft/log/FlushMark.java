@@ -141,7 +141,7 @@ public final class FlushMark implements Closeable {
         mark.committed = former.committed();
       }
       mark.flushed(flushed);
-      file.getFD().sync();
+      DurableFiles.sync(aside);
       DurableFiles.rename(aside, path);
       return mark;
     } catch (IOException e) {

@@ -54,7 +54,7 @@ public final class LogRewrite {
           damage.add(damaged);
         }
       }
-      DurableFiles.syncFolder(folder);
+      DurableFiles.sync(folder);
     }
     return damage;
   }

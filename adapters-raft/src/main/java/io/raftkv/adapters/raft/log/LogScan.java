@@ -83,7 +83,7 @@ public final class LogScan {
    * @throws IOException if a file cannot be read
    */
   public Result run() throws IOException {
-    return run(NO_VISITOR);
+    return runAfter(-1, NO_VISITOR);
   }
 
   /** Scans the log without the segments that end with this entry or earlier. */
@@ -93,10 +93,6 @@ public final class LogScan {
     try (SegmentBuffer buffer = new SegmentBuffer()) {
       return run(segments, visitor, buffer);
     }
-  }
-
-  Result run(Visitor visitor) throws IOException {
-    return runAfter(-1, visitor);
   }
 
   private Result run(List<LogSegment> segments, Visitor visitor, SegmentBuffer buffer)

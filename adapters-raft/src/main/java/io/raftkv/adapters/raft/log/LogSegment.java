@@ -2,6 +2,7 @@ package io.raftkv.adapters.raft.log;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,9 +37,6 @@ record LogSegment(Path file, long first, long last, boolean open) {
    */
   static List<LogSegment> list(Path folder) throws IOException {
     List<LogSegment> segments = new ArrayList<>();
-    if (!Files.exists(folder)) {
-      return segments;
-    }
     try (Stream<Path> files = Files.list(folder)) {
       for (Path file : files.toList()) {
         String name = file.getFileName().toString();
@@ -52,6 +50,8 @@ record LogSegment(Path file, long first, long last, boolean open) {
           segments.add(new LogSegment(file, Long.parseLong(open.group(1)), -1, true));
         }
       }
+    } catch (NoSuchFileException e) {
+      return List.of();
     } catch (NotDirectoryException e) {
       throw new IOException(folder + " is no folder", e);
     }

@@ -1,9 +1,8 @@
 package io.raftkv.adapters.raft.log;
 
+import io.raftkv.adapters.raft.support.DurableFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 
 /**
  * Syncs the Raft log before Ratis opens it. A process that was killed may have written entries
@@ -16,9 +15,7 @@ public final class LogSync {
   public static void syncOpenSegment(Path log) throws IOException {
     for (LogSegment segment : LogSegment.list(log)) {
       if (segment.open()) {
-        try (FileChannel file = FileChannel.open(segment.file(), StandardOpenOption.WRITE)) {
-          file.force(true);
-        }
+        DurableFiles.sync(segment.file());
       }
     }
   }

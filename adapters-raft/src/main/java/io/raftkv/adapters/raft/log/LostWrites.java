@@ -58,9 +58,9 @@ public final class LostWrites {
           copy(segment, first, last.term(), aside);
         }
       }
-      DurableFiles.syncFolder(aside);
+      DurableFiles.sync(aside);
       DurableFiles.rename(aside, kept);
-      DurableFiles.syncFolder(folder.resolve(".."));
+      DurableFiles.sync(folder.resolve(".."));
       LOG.error(
           "the cluster has lost entries {} to {}{}, which were committed; those that this node has are kept in {}",
           first,

@@ -42,7 +42,7 @@ public record StoredLog(
       throws IOException {
     ConfigurationFile members = new ConfigurationFile(folder);
     LogScan scan = new LogScan(folder);
-    LogScan.Result entries = scan.run((LogScan.Inspector) members::compare);
+    LogScan.Result entries = scan.runAfter(-1, (LogScan.Inspector) members::compare);
     String replacedDamage = null;
     if (entries instanceof LogScan.Result.Damaged(String what)) {
       replacedDamage = what;

@@ -1,9 +1,7 @@
 package io.raftkv.adapters.raft.support;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,12 +33,12 @@ public final class DurableFiles {
    */
   public static void rename(Path from, Path to) throws IOException {
     Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-    syncFolder(Objects.requireNonNull(to.toAbsolutePath().getParent(), "a file has a folder"));
+    sync(Objects.requireNonNull(to.toAbsolutePath().getParent(), "a file has a folder"));
   }
 
-  /** Writes the folder's names to disk, but not the content of its files. */
-  public static void syncFolder(Path folder) throws IOException {
-    try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
+  /** Writes a file to disk; of a folder, the names but not the content of its files. */
+  public static void sync(Path path) throws IOException {
+    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       channel.force(true);
     }
   }
@@ -48,18 +46,7 @@ public final class DurableFiles {
   /** Replaces or creates a file. After a power cut it has its old or its new text. */
   public static void replace(Path file, String text) throws IOException {
     Path aside = file.resolveSibling(file.getFileName() + ".tmp");
-    try (FileChannel channel =
-        FileChannel.open(
-            aside,
-            StandardOpenOption.CREATE,
-            StandardOpenOption.TRUNCATE_EXISTING,
-            StandardOpenOption.WRITE)) {
-      ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
-      while (bytes.hasRemaining()) {
-        channel.write(bytes);
-      }
-      channel.force(true);
-    }
+    sync(Files.writeString(aside, text));
     rename(aside, file);
   }
 }

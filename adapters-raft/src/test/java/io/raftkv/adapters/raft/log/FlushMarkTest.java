@@ -2,7 +2,11 @@ package io.raftkv.adapters.raft.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.mockito.Mockito.CALLS_REAL_METHODS;
+import static org.mockito.Mockito.inOrder;
+import static org.mockito.Mockito.mockStatic;
 
+import io.raftkv.adapters.raft.support.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -96,6 +100,18 @@ final class FlushMarkTest {
             3, 4)); // from a leader that had the entries, or proved that they were never committed
     FlushMark.storeLimit(log, at(2, 3));
     assertEquals(LogPosition.NONE, missing(2, 3));
+  }
+
+  /** A power cut would else leave an empty file in place of the former mark. */
+  @Test
+  void aNewMarkIsSyncedBeforeItGetsItsName() throws IOException {
+    Path aside = group.resolve("flushed.tmp");
+    try (var files = mockStatic(DurableFiles.class, CALLS_REAL_METHODS)) {
+      mark(at(1, 5), LogPosition.NONE);
+      var order = inOrder(DurableFiles.class);
+      order.verify(files, () -> DurableFiles.sync(aside));
+      order.verify(files, () -> DurableFiles.rename(aside, file));
+    }
   }
 
   @Test

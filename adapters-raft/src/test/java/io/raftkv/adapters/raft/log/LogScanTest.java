@@ -75,7 +75,8 @@ final class LogScanTest {
     assertEquals(
         new LogScan.Result.Sound(0, 2, 1, null),
         new LogScan(folder)
-            .run(
+            .runAfter(
+                -1,
                 entry ->
                     seen.add(
                         entry.getTerm()
@@ -132,7 +133,7 @@ final class LogScanTest {
     write("log_1-1", LogBytes.segment().batch(1, 1, of("next")).bytes());
     List<LogEntryProto> kept = new ArrayList<>();
 
-    var _ = new LogScan(folder).run(kept::add);
+    var _ = new LogScan(folder).runAfter(-1, kept::add);
 
     assertEquals(
         List.of("first", "next"),

@@ -20,7 +20,7 @@ final class LogSyncTest {
     Path open = Files.createFile(log.resolve("log_inprogress_10"));
     FileChannel file = mock(FileChannel.class);
     try (var channels = mockStatic(FileChannel.class)) {
-      channels.when(() -> FileChannel.open(open, StandardOpenOption.WRITE)).thenReturn(file);
+      channels.when(() -> FileChannel.open(open, StandardOpenOption.READ)).thenReturn(file);
       LogSync.syncOpenSegment(log);
     }
     verify(file).force(true);

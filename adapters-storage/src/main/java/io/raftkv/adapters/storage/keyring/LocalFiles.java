@@ -76,6 +76,11 @@ record LocalFiles(Path dataFolder, @Nullable String nodeId, FolderEncryption.Raf
     try {
       if (member.identity() != null) {
         String reason = StartPreview.ofMember(member, snapshots);
+        // A rewrite also needs the segments that a snapshot has replaced, and their keys.
+        if (member.read(-1, _ -> {}) instanceof OfflineMember.Log.Damaged(String what)
+            && reason == null) {
+          reason = what;
+        }
         return reason == null
             ? null
             : reason

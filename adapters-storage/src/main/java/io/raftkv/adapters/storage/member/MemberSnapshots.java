@@ -7,6 +7,7 @@ import io.raftkv.adapters.storage.directory.Purpose;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.recovery.HistoryReplay;
+import io.raftkv.adapters.storage.recovery.RecoveryTarget;
 import io.raftkv.adapters.storage.snapshot.MalformedSnapshotException;
 import io.raftkv.adapters.storage.snapshot.SnapshotAdoption;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
@@ -24,7 +25,6 @@ import io.raftkv.application.port.log.SnapshotObserver;
 import io.raftkv.application.port.log.SnapshotStore;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.key.UnreadableValueException;
-import io.raftkv.domain.snapshot.StateCheck;
 import io.raftkv.domain.snapshot.StateLoader;
 import java.io.Closeable;
 import java.io.FileNotFoundException;
@@ -32,9 +32,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -76,8 +75,8 @@ public final class MemberSnapshots implements SnapshotStore {
   private volatile boolean isConfirmed;
   private volatile boolean allowsMissingValues;
 
-  /** Only the thread that starts the group uses this map. */
-  private final Map<SnapshotFolder.Stored, Skipped> skipped = new LinkedHashMap<>();
+  /** Only the thread that starts the group uses this list. */
+  private final List<Skipped> skipped = new ArrayList<>();
 
   private record Parts(SnapshotFolder folder, Snapshotter snapshotter, Closeable lock) {}
 
@@ -104,12 +103,6 @@ public final class MemberSnapshots implements SnapshotStore {
     this.observer = observer;
   }
 
-  /** Creates the store of a node's only group. */
-  public MemberSnapshots(
-      Path dataFolder, DataKeys keys, GroupValues values, long every, SnapshotObserver observer) {
-    this(dataFolder, keys, values, every, () -> 1, observer);
-  }
-
   /** Returns the path of the file that names the cluster and the node of the data folder. */
   public static Path memberFile(Path dataFolder) {
     return dataFolder.resolve(DataDirectory.MEMBER);
@@ -133,12 +126,19 @@ public final class MemberSnapshots implements SnapshotStore {
       SnapshotFolder folder =
           new SnapshotFolder(
               NioFolder.at(dataFolder.resolve(DataDirectory.SNAPSHOTS), keys), values);
-      String damage = isMember ? null : damageBeforeTheFirstStart(folder);
-      if (damage != null) {
-        return new Opened.Refused(damage);
+      if (!isMember) { // no log could replace the snapshot of a restored folder
+        var _ = RecoveryTarget.CHECK.loadNewest(folder, skipped);
+        if (!skipped.isEmpty()) {
+          return new Opened.Refused(
+              skipped.getFirst().reason()
+                  + "; nothing was changed: restore another backup into a new folder");
+        }
       }
       openValues(folder, entries, isMember);
-      AppliedState loaded = loadNewest(folder, state, entries);
+      SnapshotHeader reached = new HistoryReplay(folder, state, entries).run();
+      // Whether the log reaches back to an older snapshot is checked later.
+      SnapshotHeader header = RecoveryTarget.of(state, reached).loadNewest(folder, skipped);
+      AppliedState loaded = header == null ? null : header.view();
       newest = loaded;
       Snapshotter snapshotter =
           new Snapshotter(
@@ -169,28 +169,6 @@ public final class MemberSnapshots implements SnapshotStore {
     }
   }
 
-  /**
-   * Checks the newest snapshot of a restored folder that has not been started yet. Returns the
-   * damage, or null if there is none. No log could replace the snapshot. A start without it, or
-   * from an older one, would silently lose data.
-   */
-  private @Nullable String damageBeforeTheFirstStart(SnapshotFolder folder)
-      throws IOException, UnreadableBytesException {
-    List<SnapshotFolder.Stored> stored = folder.newestFirst();
-    if (stored.isEmpty()) {
-      return null;
-    }
-    try {
-      var _ = folder.load(stored.getFirst(), new StateCheck());
-      return null;
-    } catch (MalformedSnapshotException e) {
-      return folder.describe(stored.getFirst())
-          + " is corrupt "
-          + e.getMessage()
-          + "; nothing was changed: restore another backup into a new folder";
-    }
-  }
-
   private void openValues(SnapshotFolder folder, LogPrefix entries, boolean isMember)
       throws IOException {
     SnapshotValues files = new SnapshotValues(folder);
@@ -215,29 +193,6 @@ public final class MemberSnapshots implements SnapshotStore {
     }
   }
 
-  /**
-   * Loads the newest sound snapshot. Whether the log reaches back to an older snapshot is checked
-   * later.
-   */
-  private @Nullable AppliedState loadNewest(
-      SnapshotFolder folder, ReplicatedState state, LogPrefix entries)
-      throws IOException, UnreadableBytesException {
-    SnapshotHeader reached = new HistoryReplay(folder, state, entries).run();
-    if (reached != null) {
-      return reached.view();
-    }
-    for (SnapshotFolder.Stored stored : folder.newestFirst()) {
-      try {
-        return folder.install(stored, state).view();
-      } catch (MalformedSnapshotException e) {
-        skipped.put(
-            stored,
-            new Skipped(stored.index(), folder.describe(stored) + " is corrupt " + e.getMessage()));
-      }
-    }
-    return null;
-  }
-
   @Override
   public void allowMissingValues() {
     allowsMissingValues = true;
@@ -245,7 +200,7 @@ public final class MemberSnapshots implements SnapshotStore {
 
   @Override
   public List<Skipped> skipped() {
-    return List.copyOf(skipped.values());
+    return List.copyOf(skipped);
   }
 
   @Override
@@ -254,10 +209,8 @@ public final class MemberSnapshots implements SnapshotStore {
     isConfirmed = true;
     writing.lock();
     try {
-      for (Map.Entry<SnapshotFolder.Stored, Skipped> bad : skipped.entrySet()) {
-        LOG.error("{}; the start used older data instead", bad.getValue().reason());
-        folder.setAside(bad.getKey());
-      }
+      skipped.forEach(bad -> LOG.error("{}; the start used older data instead", bad.reason()));
+      folder.setAside(skipped);
       folder.removeUnfinished();
       if (newest != null) {
         new SnapshotValues(folder).removeUnlisted();
@@ -416,8 +369,9 @@ public final class MemberSnapshots implements SnapshotStore {
       var _ = folder.verify(stored.getFirst());
       return null;
     } catch (MalformedSnapshotException e) {
-      folder.setAside(stored.getFirst());
-      return folder.describe(stored.getFirst()) + " is corrupt " + e.getMessage();
+      String damage = folder.describe(stored.getFirst()) + " is corrupt " + e.getMessage();
+      folder.setAside(List.of(new Skipped(stored.getFirst().index(), damage)));
+      return damage;
     }
   }
 

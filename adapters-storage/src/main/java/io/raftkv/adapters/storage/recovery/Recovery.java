@@ -4,13 +4,14 @@ import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.segment.DurableMark;
 import io.raftkv.adapters.storage.segment.SegmentFile;
 import io.raftkv.adapters.storage.segment.SegmentReader;
-import io.raftkv.adapters.storage.snapshot.MalformedSnapshotException;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
+import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
 import io.raftkv.application.port.UnreadableBytesException;
+import io.raftkv.application.port.log.SnapshotStore.Skipped;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -24,8 +25,7 @@ public final class Recovery {
   private final Folder log;
   private final SnapshotFolder snapshots;
   private final RecoveryTarget target;
-  private final List<SnapshotFolder.Stored> bad = new ArrayList<>();
-  private final List<String> badReasons = new ArrayList<>();
+  private final List<Skipped> skipped = new ArrayList<>();
   private long replayed;
   private long replayedBytes;
 
@@ -41,20 +41,14 @@ public final class Recovery {
      * The log cannot be used.
      *
      * @param what the reason
-     * @param badReasons the damaged snapshots that were passed over, with the damage of each
+     * @param skipped the damaged snapshots that were passed over
      */
-    record Refused(String what, List<String> badReasons) implements Result {
-      public Refused {
-        badReasons = List.copyOf(badReasons);
-      }
-
+    record Refused(String what, List<Skipped> skipped) implements Result {
       /** Returns the whole reason and the advice to the operator, in one line. */
       public String reason() {
-        StringBuilder text = new StringBuilder(what);
-        for (String other : badReasons) {
-          text.append("; ").append(other);
-        }
-        return text.append(ADVICE).toString();
+        return skipped.stream()
+            .map(one -> "; " + one.reason())
+            .collect(Collectors.joining("", what, ADVICE));
       }
     }
 
@@ -66,8 +60,7 @@ public final class Recovery {
      * @param end the segment that takes the next entries; null if a new segment is needed
      * @param unproven the part of the log to write again before any new entry; null without
      *     segments
-     * @param badSnapshots the damaged snapshots that were passed over
-     * @param badReasons the damage of each of these snapshots
+     * @param skipped the damaged snapshots that were passed over
      */
     record Recovered(
         long lastIndex,
@@ -76,8 +69,7 @@ public final class Recovery {
         long replayedBytes,
         @Nullable OpenEnd end,
         @Nullable Unproven unproven,
-        List<SnapshotFolder.Stored> badSnapshots,
-        List<String> badReasons)
+        List<Skipped> skipped)
         implements Result {}
   }
 
@@ -103,7 +95,8 @@ public final class Recovery {
    * @throws IOException if a file cannot be read
    */
   public Result run() throws IOException, UnreadableBytesException {
-    long base = newestValidSnapshot();
+    SnapshotHeader loaded = target.loadNewest(snapshots, skipped);
+    long base = loaded == null ? 0 : loaded.view().appliedIndex();
     long marked = DurableMark.read(log);
     List<SegmentFile> segments = SegmentFile.list(log);
     for (SegmentFile segment : segments) {
@@ -113,7 +106,7 @@ public final class Recovery {
     }
     int first = firstNeeded(segments, base);
     if (first < 0) {
-      return refused(missing(base + 1, segments.getFirst().firstIndex() - 1));
+      return refused(missing(log, base + 1, segments.getFirst().firstIndex() - 1));
     }
     Result result = replay(segments.subList(first, segments.size()), base, marked);
     if (result instanceof Result.Recovered found
@@ -124,26 +117,6 @@ public final class Recovery {
               .formatted(log.describe(DurableMark.NAME), found.lastIndex()));
     }
     return result;
-  }
-
-  /**
-   * Loads the newest valid snapshot. Returns the index of its last entry, or 0 without a snapshot.
-   */
-  private long newestValidSnapshot() throws IOException, UnreadableBytesException {
-    for (SnapshotFolder.Stored stored : snapshots.newestFirst()) {
-      try {
-        return target.load(snapshots, stored).view().appliedIndex();
-      } catch (MalformedSnapshotException e) {
-        bad.add(stored);
-        badReasons.add(snapshots.describe(stored) + " is corrupt " + e.getMessage());
-      } catch (AccessDeniedException e) {
-        throw e; // the snapshot may be sound; with the right permissions, the next start uses it
-      } catch (IOException e) {
-        bad.add(stored);
-        badReasons.add(snapshots.describe(stored) + " cannot be read: " + e.getMessage());
-      }
-    }
-    return 0;
   }
 
   /**
@@ -168,7 +141,7 @@ public final class Recovery {
       if (i > 0 && segment.firstIndex() != next) {
         return refused(
             segment.firstIndex() > next
-                ? missing(next, segment.firstIndex() - 1)
+                ? missing(log, next, segment.firstIndex() - 1)
                 : log.describe(segment.name())
                     + " begins with entry "
                     + segment.firstIndex()
@@ -227,22 +200,17 @@ public final class Recovery {
       open = null;
     }
     if (lastIndex < marked) {
-      return refused(missing(lastIndex + 1, marked));
+      return refused(missing(log, lastIndex + 1, marked));
     }
-    if (lastIndex == 0 && !bad.isEmpty()) {
+    if (lastIndex == 0 && !skipped.isEmpty()) {
       return refused("there is no other snapshot, and no log");
     }
-    for (SnapshotFolder.Stored stored : bad) {
+    for (Skipped stored : skipped) {
       if (lastIndex < stored.index()) { // the log once reached the snapshot's index
-        return refused(missing(lastIndex + 1, stored.index()));
+        return refused(missing(log, lastIndex + 1, stored.index()));
       }
     }
-    return new Result.Recovered(
-        lastIndex, base, replayed, replayedBytes, open, unproven, bad, badReasons);
-  }
-
-  private String missing(long from, long to) {
-    return missing(log, from, to);
+    return new Result.Recovered(lastIndex, base, replayed, replayedBytes, open, unproven, skipped);
   }
 
   /** Returns the message that these entries are missing in the log. */
@@ -251,7 +219,7 @@ public final class Recovery {
   }
 
   private Result refused(String what) {
-    return new Result.Refused(what, badReasons);
+    return new Result.Refused(what, skipped);
   }
 
   /**

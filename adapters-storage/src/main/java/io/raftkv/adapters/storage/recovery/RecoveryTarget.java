@@ -7,8 +7,11 @@ import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.log.ReplicatedState;
+import io.raftkv.application.port.log.SnapshotStore.Skipped;
 import io.raftkv.domain.command.LogEntry;
+import io.raftkv.domain.snapshot.StateCheck;
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * For one thread.
  */
 public interface RecoveryTarget {
+  /** A target that checks a snapshot, and keeps no keys. */
+  RecoveryTarget CHECK = (snapshots, stored) -> snapshots.load(stored, new StateCheck());
+
   /**
    * Loads the snapshot, whole or not at all.
    *
@@ -26,16 +32,35 @@ public interface RecoveryTarget {
   SnapshotHeader load(SnapshotFolder snapshots, SnapshotFolder.Stored stored)
       throws IOException, MalformedSnapshotException, UnreadableBytesException;
 
+  /**
+   * Loads the newest sound snapshot, and returns its header; null if there is none.
+   *
+   * @param skipped gets the newer snapshots, which are damaged; the newest first
+   */
+  default @Nullable SnapshotHeader loadNewest(SnapshotFolder snapshots, List<Skipped> skipped)
+      throws IOException, UnreadableBytesException {
+    for (SnapshotFolder.Stored stored : snapshots.newestFirst()) {
+      String damage;
+      try {
+        return load(snapshots, stored);
+      } catch (MalformedSnapshotException e) {
+        damage = " is corrupt " + e.getMessage();
+      } catch (IOException e) {
+        if (e.getClass() != IOException.class && !e.toString().contains("Input/output error")) {
+          throw e; // a missing permission or a limit of the machine is no damage
+        }
+        damage = " cannot be read: " + e.getMessage();
+      }
+      skipped.add(new Skipped(stored.index(), snapshots.describe(stored) + damage));
+    }
+    return null;
+  }
+
   /** Applies the next entry. A target that only checks the files ignores it. */
   default void apply(LogEntry entry) {}
 
   /** Receives the end of a segment, after all of its entries. */
   default void segmentRead(SegmentFile segment, SegmentReader.End end) {}
-
-  /** Returns a target that fills an empty state. */
-  static RecoveryTarget of(ReplicatedState state) {
-    return of(state, null);
-  }
 
   /**
    * Returns a target that fills a state.

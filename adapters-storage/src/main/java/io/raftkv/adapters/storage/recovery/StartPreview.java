@@ -3,12 +3,11 @@ package io.raftkv.adapters.storage.recovery;
 import static io.raftkv.application.port.log.OfflineMember.Log.gapReason;
 
 import io.raftkv.adapters.storage.disk.Folder;
-import io.raftkv.adapters.storage.snapshot.MalformedSnapshotException;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
+import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.log.OfflineMember;
 import io.raftkv.application.port.log.SnapshotStore;
-import io.raftkv.domain.snapshot.StateCheck;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,15 +18,13 @@ import org.jspecify.annotations.Nullable;
  * nothing.
  */
 public final class StartPreview {
-  private static final RecoveryTarget CHECK =
-      (snapshots, stored) -> snapshots.load(stored, new StateCheck());
-
   private StartPreview() {}
 
   /** Returns why a standalone server would refuse to start; null if it would start. */
   public static @Nullable String ofStandalone(Folder log, SnapshotFolder snapshots)
       throws IOException, UnreadableBytesException {
-    return new Recovery(log, snapshots, CHECK).run() instanceof Recovery.Result.Refused refused
+    return new Recovery(log, snapshots, RecoveryTarget.CHECK).run()
+            instanceof Recovery.Result.Refused refused
         ? refused.reason()
         : null;
   }
@@ -35,22 +32,13 @@ public final class StartPreview {
   /** Returns why a member could not start without a repair; null if it could. */
   public static @Nullable String ofMember(OfflineMember member, SnapshotFolder snapshots)
       throws IOException, UnreadableBytesException {
-    boolean hasPeers = member.hasPeers();
+    // Other members replace missing value files.
+    RecoveryTarget target = member.hasPeers() ? SnapshotFolder::verify : RecoveryTarget.CHECK;
     List<SnapshotStore.Skipped> skipped = new ArrayList<>();
-    long covered = -1;
-    for (SnapshotFolder.Stored stored : snapshots.newestFirst()) {
-      try {
-        // Other members replace missing value files.
-        var _ = hasPeers ? snapshots.verify(stored) : CHECK.load(snapshots, stored);
-        covered = stored.index();
-        break;
-      } catch (MalformedSnapshotException e) {
-        String damage = snapshots.describe(stored) + " is corrupt " + e.getMessage();
-        skipped.add(new SnapshotStore.Skipped(stored.index(), damage));
-      }
-    }
-    // Only this reading decodes the batches, and so finds a missing key.
-    String unreadable = lostEntriesReason(member.read(-1, _ -> {}), covered);
+    SnapshotHeader sound = target.loadNewest(snapshots, skipped);
+    long covered = sound == null ? -1 : sound.view().appliedIndex();
+    // Only this reading decodes the batches.
+    String unreadable = lostEntriesReason(member.read(covered, _ -> {}), covered);
     String reason = member.rejectionReason(covered, skipped);
     return reason == null ? unreadable : reason;
   }

@@ -12,6 +12,7 @@ import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.MissingKeyException;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.log.ReplicatedState;
+import io.raftkv.application.port.log.SnapshotStore.Skipped;
 import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.snapshot.StateCheck;
 import io.raftkv.domain.snapshot.StateImage;
@@ -107,6 +108,12 @@ public final class SnapshotFolder {
   /** Returns the size of the snapshot on disk, in bytes. */
   public long bytes(Stored stored) throws IOException {
     return folder.size(stored.name());
+  }
+
+  /** Returns the size of the newest snapshot on disk, in bytes; 0 if there is none. */
+  public long newestBytes() throws IOException {
+    List<Stored> stored = newestFirst();
+    return stored.isEmpty() ? 0 : bytes(stored.getFirst());
   }
 
   /**
@@ -273,30 +280,20 @@ public final class SnapshotFolder {
   public record Written(Stored stored, long bytes, long wholeBytes, long historyBytes) {}
 
   /**
-   * Works as {@link #write(StateSource, long)}, for the running group. With values on disk, the
-   * snapshot leaves them in their files, and has the history.
+   * Writes the image of the running group as a new snapshot. With values on disk, the snapshot
+   * leaves them in their files, and has the history. The file is synced before it gets its final
+   * name, and the name is durable on return.
+   *
+   * @throws IOException if the disk fails or is full; the unfinished file is removed
    */
   Written writeOwn(StateImage image, long nowMillis) throws IOException {
     Lock listing = values.listing();
     listing.lock();
     try {
-      SnapshotHeader header = new SnapshotHeader(image.view(), nowMillis);
-      List<FileExtent> files = values.sync();
-      return write(header, out -> SnapshotWriter.write(image, header, files, out));
+      return write(image, new SnapshotHeader(image.view(), nowMillis), values.sync());
     } finally {
       listing.unlock();
     }
-  }
-
-  /**
-   * Writes the image as a new snapshot. The file is synced before it gets its final name, and the
-   * name is durable on return.
-   *
-   * @throws IOException if the disk fails or is full; the unfinished file is removed
-   */
-  public Written write(StateSource image, long nowMillis) throws IOException {
-    SnapshotHeader header = new SnapshotHeader(image.view(), nowMillis);
-    return write(header, out -> SnapshotWriter.write(image, header, List.of(), List.of(), out));
   }
 
   /** A step that runs between two others. */
@@ -344,18 +341,15 @@ public final class SnapshotFolder {
     }
   }
 
-  private interface Content {
-    SnapshotWriter.Size writeTo(OutputStream out) throws IOException;
-  }
-
-  private Written write(SnapshotHeader header, Content content) throws IOException {
+  private Written write(StateImage image, SnapshotHeader header, List<FileExtent> files)
+      throws IOException {
     Stored stored = storedAs(header);
     String temporary = stored.name() + TEMPORARY;
     SnapshotWriter.Size size;
     folder.delete(temporary);
     try (DiskFile file = folder.create(temporary)) {
       try (OutputStream out = writing(file)) {
-        size = content.writeTo(out);
+        size = SnapshotWriter.write(image, header, files, out);
       }
       file.sync();
     } catch (IOException e) {
@@ -419,10 +413,12 @@ public final class SnapshotFolder {
     }
   }
 
-  /** Renames a damaged snapshot, so that it is ignored but can still be examined. */
-  public void setAside(Stored bad) throws IOException {
-    folder.rename(bad.name(), bad.name() + BAD);
-    folder.sync();
+  /** Renames damaged snapshots, so that they are ignored but can still be examined. */
+  public void setAside(List<Skipped> damaged) throws IOException {
+    for (Skipped bad : damaged) {
+      folder.rename(name(bad.index()), name(bad.index()) + BAD);
+      folder.sync();
+    }
   }
 
   /** Removes the files that a crash left unfinished, and makes all other names durable. */

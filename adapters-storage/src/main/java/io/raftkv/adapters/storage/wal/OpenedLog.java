@@ -217,10 +217,10 @@ final class OpenedLog {
 
   private static void setAside(SnapshotFolder snapshots, Recovery.Result.Recovered recovered)
       throws IOException {
-    for (int i = 0; i < recovered.badSnapshots().size(); i++) {
-      LOG.error("{}; the start used older data instead", recovered.badReasons().get(i));
-      snapshots.setAside(recovered.badSnapshots().get(i));
-    }
+    recovered
+        .skipped()
+        .forEach(bad -> LOG.error("{}; the start used older data instead", bad.reason()));
+    snapshots.setAside(recovered.skipped());
     snapshots.removeUnfinished();
     new SnapshotValues(snapshots).removeUnlisted();
   }

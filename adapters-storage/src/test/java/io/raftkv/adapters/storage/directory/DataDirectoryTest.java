@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.member.InitialMembersFile;
 import io.raftkv.adapters.storage.offline.Progress;
+import io.raftkv.adapters.storage.offline.ToolResult;
 import io.raftkv.adapters.storage.offline.inspect.Verifier;
 import io.raftkv.adapters.storage.offline.restore.StandaloneToCluster;
 import java.io.IOException;
@@ -77,9 +78,9 @@ final class DataDirectoryTest {
         Files.createDirectory(data.resolve("snapshots")).resolve("snapshot-adopted.rkv.tmp"));
     String reason = "the restore of " + data + " was interrupted; run raftkv restore again";
     assertEquals(
-        new Verifier.Result.Unusable(reason), Verifier.of(data, DataKeys.none(), Progress.NONE));
+        new ToolResult.Refused<>(reason), Verifier.of(data, DataKeys.none(), Progress.NONE));
     assertEquals(
-        new StandaloneToCluster.Result.Refused(reason),
+        new ToolResult.Refused<>(reason),
         StandaloneToCluster.of(data, DataKeys.none(), Progress.NONE));
   }
 

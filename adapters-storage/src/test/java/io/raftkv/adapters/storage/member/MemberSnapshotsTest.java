@@ -60,7 +60,7 @@ final class MemberSnapshotsTest {
   private final List<Long> oldest = Collections.synchronizedList(new ArrayList<>());
   private StateMachine machine = machine();
   private MemberSnapshots snapshots =
-      new MemberSnapshots(Path.of(""), DataKeys.none(), GroupValues.off(), 1, NO_OBSERVER);
+      new MemberSnapshots(Path.of(""), DataKeys.none(), GroupValues.off(), 1, () -> 1, NO_OBSERVER);
 
   private static StateMachine machine() {
     return new StateMachine(new Retention(10, 1 << 20), ChangeListener.NONE);
@@ -68,7 +68,9 @@ final class MemberSnapshotsTest {
 
   @BeforeEach
   void createSnapshots() {
-    snapshots = new MemberSnapshots(folder, DataKeys.none(), GroupValues.off(), 1_000, NO_OBSERVER);
+    snapshots =
+        new MemberSnapshots(
+            folder, DataKeys.none(), GroupValues.off(), 1_000, () -> 1, NO_OBSERVER);
   }
 
   @AfterEach
@@ -180,7 +182,8 @@ final class MemberSnapshotsTest {
 
     OtherNode(Path folder) throws IOException {
       snapshots =
-          new MemberSnapshots(folder, DataKeys.none(), GroupValues.off(), 1_000, NO_OBSERVER);
+          new MemberSnapshots(
+              folder, DataKeys.none(), GroupValues.off(), 1_000, () -> 1, NO_OBSERVER);
       snapshots.open(ReplicatedState.of(machine()), LogPrefix.NONE, index -> {});
     }
 
@@ -225,7 +228,8 @@ final class MemberSnapshotsTest {
   void folderInUseOrOfAStandaloneServerIsRefused() throws IOException {
     open();
     MemberSnapshots second =
-        new MemberSnapshots(folder, DataKeys.none(), GroupValues.off(), 1_000, NO_OBSERVER);
+        new MemberSnapshots(
+            folder, DataKeys.none(), GroupValues.off(), 1_000, () -> 1, NO_OBSERVER);
     String reason =
         assertInstanceOf(
                 SnapshotStore.Opened.Refused.class,
@@ -254,7 +258,7 @@ final class MemberSnapshotsTest {
         new StateMachine(
             new Retention(10, 1 << 20), RequestLimits.STANDARD, values, ChangeListener.NONE);
     values.repairFrom((_, _, _) -> Value.of("v"), machine, () -> true);
-    snapshots = new MemberSnapshots(folder, DataKeys.none(), values, 1_000, NO_OBSERVER);
+    snapshots = new MemberSnapshots(folder, DataKeys.none(), values, 1_000, () -> 1, NO_OBSERVER);
     if (hasPeers) {
       snapshots.allowMissingValues();
     }

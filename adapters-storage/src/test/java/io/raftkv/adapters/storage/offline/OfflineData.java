@@ -29,7 +29,6 @@ import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Function;
 
 /** Creates data folders on a real disk, with the log of a standalone server. */
 public final class OfflineData {
@@ -89,12 +88,8 @@ public final class OfflineData {
 
   /** Runs the work of a tool on folders of a simulated disk. */
   @SuppressWarnings("exports") // only tests of this module call it
-  public static <R> R locked(
-      Folder log,
-      Folder snapshots,
-      Purpose purpose,
-      Function<String, R> refused,
-      OfflineFolder.Work<R> work)
+  public static <R> ToolResult<R> locked(
+      Folder log, Folder snapshots, Purpose purpose, OfflineFolder.Work<R> work)
       throws IOException {
     DataDirectory found =
         new DataDirectory(
@@ -107,6 +102,6 @@ public final class OfflineData {
             new Stored.Absent<>(),
             new Stored.Absent<>(),
             null);
-    return new OfflineFolder(found, log, snapshots).locked(purpose, _ -> found, refused, work);
+    return new OfflineFolder(found, log, snapshots).locked(purpose, _ -> found, work);
   }
 }

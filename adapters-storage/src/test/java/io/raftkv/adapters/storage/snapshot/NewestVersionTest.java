@@ -69,7 +69,7 @@ final class NewestVersionTest {
 
   private SnapshotFolder.Stored write() throws IOException {
     try (StateImage image = machine.image()) {
-      return folder.write(image, 7).stored();
+      return folder.writeSeed(image, new SnapshotHeader(image.view(), 7), List.of(), () -> {});
     }
   }
 

@@ -35,7 +35,7 @@ final class RemovalTest {
   private final StateMachine machine = new StateMachine(new Retention(0, 0), ChangeListener.NONE);
   private long index;
 
-  private SnapshotFolder.Written snapshot() throws IOException {
+  private SnapshotFolder.Stored snapshot() throws IOException {
     for (int i = 0; i < 3; i++) {
       Command put =
           new Command.Put(
@@ -46,22 +46,22 @@ final class RemovalTest {
       var _ = machine.apply(new LogEntry(++index, new CommandBatch(1, List.of(put))));
     }
     try (StateImage image = machine.image()) {
-      return snapshots.write(image, 1);
+      return snapshots.writeSeed(image, new SnapshotHeader(image.view(), 1), List.of(), () -> {});
     }
   }
 
   @Test
   void openSnapshotStaysReadableAfterItsRemoval() throws IOException {
-    SnapshotFolder.Written first = snapshot();
-    SnapshotFolder.Written second = snapshot();
-    try (InputStream reading = snapshots.open(first.stored())) {
-      SnapshotFolder.Written third = snapshot();
+    SnapshotFolder.Stored first = snapshot();
+    long firstBytes = snapshots.bytes(first);
+    assertTrue(snapshots.bytes(snapshot()) > 3 * MIB);
+    try (InputStream reading = snapshots.open(first)) {
+      SnapshotFolder.Stored third = snapshot();
       snapshots.keepNewest(1);
-      assertEquals(List.of(third.stored()), snapshots.newestFirst());
+      assertEquals(List.of(third), snapshots.newestFirst());
       assertEquals(1, disk.contents("snapshots").size());
-      assertEquals(first.bytes(), reading.readAllBytes().length);
+      assertEquals(firstBytes, reading.readAllBytes().length);
     }
-    assertTrue(second.bytes() > 3 * MIB);
   }
 
   @Test

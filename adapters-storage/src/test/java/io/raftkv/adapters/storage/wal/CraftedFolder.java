@@ -9,6 +9,7 @@ import io.raftkv.adapters.storage.segment.DurableMark;
 import io.raftkv.adapters.storage.segment.SegmentBytes;
 import io.raftkv.adapters.storage.segment.SegmentFile;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
+import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
 import io.raftkv.application.port.log.AppendReply;
 import io.raftkv.application.port.log.LogStart;
 import io.raftkv.application.port.log.ReplicatedState;
@@ -17,6 +18,7 @@ import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.snapshot.StateImage;
 import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -86,7 +88,9 @@ final class CraftedFolder {
   /** Adds a snapshot of the short entries up to this one. */
   CraftedFolder snapshot(long index) throws IOException {
     try (StateImage image = stateAt(index).image()) {
-      var _ = new SnapshotFolder(disk.folder("snapshots")).write(image, 1);
+      var _ =
+          new SnapshotFolder(disk.folder("snapshots"))
+              .writeSeed(image, new SnapshotHeader(image.view(), 1), List.of(), () -> {});
     }
     return this;
   }

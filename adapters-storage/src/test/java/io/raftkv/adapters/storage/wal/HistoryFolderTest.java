@@ -176,10 +176,7 @@ final class HistoryFolderTest {
   }
 
   private List<String> damage(DataKeys keys) throws IOException {
-    return assertInstanceOf(
-            Verifier.Result.Verified.class, Verifier.of(folder, keys, Progress.NONE))
-        .report()
-        .damage();
+    return Verifier.of(folder, keys, Progress.NONE).orElseThrow(AssertionError::new).damage();
   }
 
   private static List<Path> files(Path of) throws IOException {
@@ -293,9 +290,7 @@ final class HistoryFolderTest {
   @Test
   void aMigrationKeepsTheHistoryOfACurrentSnapshot() throws Exception {
     new Node(folder, DataKeys.none()).fill().close();
-    assertInstanceOf(
-        StandaloneToCluster.Result.Ready.class,
-        StandaloneToCluster.of(folder, DataKeys.none(), Progress.NONE));
+    StandaloneToCluster.of(folder, DataKeys.none(), Progress.NONE).orElseThrow(AssertionError::new);
     assertNewestSnapshotHasHistory(DataKeys.none());
   }
 }

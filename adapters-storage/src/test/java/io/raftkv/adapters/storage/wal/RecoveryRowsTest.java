@@ -19,6 +19,7 @@ import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -90,9 +91,10 @@ final class RecoveryRowsTest {
             new Recovery(
                     folder.disk.folder("wal"),
                     new SnapshotFolder(folder.disk.folder("snapshots")),
-                    RecoveryTarget.of(ReplicatedState.of(machine)))
+                    RecoveryTarget.of(ReplicatedState.of(machine), null))
                 .run());
-    assertEquals(List.of(bad(4), bad(2)), recovered.badReasons());
+    assertEquals(
+        List.of(bad(4), bad(2)), recovered.skipped().stream().map(one -> one.reason()).toList());
     folder.assertStartsAndWrites(new LogStart.Ready(6, 0, 6, 0));
     assertEquals(
         Set.of(CraftedFolder.snapshotName(2) + ".bad", CraftedFolder.snapshotName(4) + ".bad"),
@@ -366,6 +368,9 @@ final class RecoveryRowsTest {
     UnreadableWalEnvironment denied =
         new UnreadableWalEnvironment(folder, newest, new AccessDeniedException(newest));
     assertThrows(AccessDeniedException.class, () -> CraftedFolder.open(denied, Batches.machine()));
+    IOException limit = new FileSystemException(newest, null, "Too many open files");
+    UnreadableWalEnvironment limited = new UnreadableWalEnvironment(folder, newest, limit);
+    assertThrows(FileSystemException.class, () -> CraftedFolder.open(limited, Batches.machine()));
     folder.assertStartsAndWrites(new LogStart.Ready(4, 2, 2, 0)); // the snapshot has its name
   }
 

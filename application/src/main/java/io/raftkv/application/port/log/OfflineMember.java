@@ -87,7 +87,7 @@ public interface OfflineMember {
    * Reads the whole log, and passes on its batches in order. Entries that the cluster makes for
    * itself have no batch. If the log is damaged, the batches before the damage have been passed on.
    *
-   * @param after the last entry that is read but not passed on
+   * @param after the last entry that is not passed on; damage in earlier segments may be ignored
    * @throws UnreadableBytesException if a key is missing, or a later version has written an entry
    * @throws IOException if a file cannot be read
    */
@@ -122,7 +122,7 @@ public interface OfflineMember {
     return null;
   }
 
-  /** Returns a line for each damaged or missing file beside the log, such as the node's vote. */
+  /** Returns a line for each damaged or missing file, such as the node's vote or a segment. */
   default List<String> damagedFiles() throws IOException {
     return List.of();
   }

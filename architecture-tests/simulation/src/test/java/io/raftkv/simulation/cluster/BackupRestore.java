@@ -4,6 +4,7 @@ import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.adapters.storage.member.InitialMembersFile;
 import io.raftkv.adapters.storage.offline.Progress;
+import io.raftkv.adapters.storage.offline.ToolResult;
 import io.raftkv.adapters.storage.offline.restore.NewCluster;
 import io.raftkv.adapters.storage.offline.restore.Restorer;
 import io.raftkv.adapters.storage.offline.restore.ShardRestorer;
@@ -35,10 +36,10 @@ final class BackupRestore {
     try {
       Path folder = Files.createTempDirectory("raftkv-simulation");
       try {
-        Restorer.Result result = restore(backup, folder, new NewCluster(node.name(), members, 0));
-        if (result instanceof Restorer.Result.Refused(String reason)) {
-          throw new AssertionError("a backup cannot be restored: " + reason);
-        }
+        Restorer.Result result =
+            restore(backup, folder, new NewCluster(node.name(), members, 0))
+                .orElseThrow(
+                    reason -> new AssertionError("a backup cannot be restored: " + reason));
         cluster.group(0).bootstrap(node.name(), node.disk(), members.keySet(), snapshotIn(folder));
         boolean hasShards = result instanceof Restorer.Result.FromShards;
         cluster
@@ -67,7 +68,7 @@ final class BackupRestore {
     }
   }
 
-  private static Restorer.Result restore(Value backup, Path folder, NewCluster cluster)
+  private static ToolResult<Restorer.Result> restore(Value backup, Path folder, NewCluster cluster)
       throws IOException {
     BufferedInputStream in =
         new BufferedInputStream(new ByteArrayInputStream(backup.unsafeArray()));

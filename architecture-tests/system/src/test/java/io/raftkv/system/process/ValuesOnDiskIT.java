@@ -1,7 +1,6 @@
 package io.raftkv.system.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
@@ -102,9 +101,7 @@ final class ValuesOnDiskIT {
       file.write(ByteBuffer.wrap(new byte[] {'x'}), 1_000);
     }
     FolderReport report =
-        assertInstanceOf(
-                Verifier.Result.Verified.class, Verifier.of(folder, DataKeys.none(), Progress.NONE))
-            .report();
+        Verifier.of(folder, DataKeys.none(), Progress.NONE).orElseThrow(AssertionError::new);
     assertEquals(1, report.damage().size(), report::toString);
     assertTrue(report.damage().getFirst().contains("the key k1 "), report::toString);
     assertEquals(List.of(), report.notes());

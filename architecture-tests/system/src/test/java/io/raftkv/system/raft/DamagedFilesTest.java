@@ -14,14 +14,13 @@ import io.raftkv.adapters.raft.log.LogPosition;
 import io.raftkv.adapters.raft.log.LogScan;
 import io.raftkv.adapters.raft.rpc.PeerHandler;
 import io.raftkv.application.port.log.LogStart;
+import io.raftkv.system.harness.FileDamage;
 import io.raftkv.system.harness.RaftFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -48,21 +47,13 @@ final class DamagedFilesTest {
   private static final int PARTS = 4;
   private static final long SEED = Long.getLong("raftkv.seed", 1);
 
-  private enum Kind {
-    EMPTY,
-    CUT,
-    FLIP,
-    REMOVE,
-    ROLL_BACK
-  }
-
   private enum Outcome {
     REFUSED,
     KEPT,
     REPORTED
   }
 
-  private record Damage(Path file, Kind kind) {
+  private record Damage(Path file, FileDamage kind) {
     @Override
     public String toString() {
       return kind + " " + file.getFileName();
@@ -98,7 +89,7 @@ final class DamagedFilesTest {
   private static List<List<Damage>> cases(Set<Path> files) {
     List<Damage> all =
         files.stream()
-            .flatMap(file -> Stream.of(Kind.values()).map(kind -> new Damage(file, kind)))
+            .flatMap(file -> Stream.of(FileDamage.values()).map(kind -> new Damage(file, kind)))
             .toList();
     List<List<Damage>> pairs = new ArrayList<>();
     for (Damage one : all) {
@@ -121,7 +112,7 @@ final class DamagedFilesTest {
     TestNodes nodes = cluster.nodes;
     cluster.reset();
     for (Damage damage : damages) {
-      apply(damage, cluster.earlier, random);
+      damage.kind().apply(damage.file(), cluster.earlier, random);
     }
     Map<Path, ByteBuffer> before = cluster.files(MEMBER);
     cluster.start(AWAY);
@@ -162,32 +153,6 @@ final class DamagedFilesTest {
     } catch (IOException e) {
       assertTrue(String.valueOf(e.getMessage()).contains(" is damaged"), e.toString());
       return false;
-    }
-  }
-
-  private static void apply(Damage damage, List<Map<Path, ByteBuffer>> earlier, Random random)
-      throws IOException {
-    Path file = damage.file();
-    byte[] bytes = Files.readAllBytes(file);
-    int used = bytes.length;
-    while (used > 1 && bytes[used - 1] == 0) {
-      used--;
-    }
-    switch (damage.kind()) {
-      case EMPTY -> Files.write(file, new byte[0]);
-      case CUT -> Files.write(file, Arrays.copyOf(bytes, random.nextInt(used)));
-      case FLIP -> RaftFiles.flipBit(file, random.nextInt(used));
-      case REMOVE -> Files.delete(file);
-      case ROLL_BACK -> {
-        for (Map<Path, ByteBuffer> files : earlier) {
-          ByteBuffer former = files.get(file);
-          if (former != null && !former.equals(ByteBuffer.wrap(bytes))) {
-            TwoHolders.write(file, former);
-            return;
-          }
-        }
-        Files.delete(file); // it has had no other content
-      }
     }
   }
 }

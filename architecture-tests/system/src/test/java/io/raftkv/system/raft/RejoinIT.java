@@ -158,7 +158,8 @@ final class RejoinIT {
     for (String name : names) {
       assertInstanceOf(
           Restorer.Result.Restored.class,
-          Restorer.of(backup, nodes.data(name), DataKeys.none(), Progress.NONE));
+          Restorer.of(backup, nodes.data(name), DataKeys.none(), Progress.NONE)
+              .orElseThrow(AssertionError::new));
     }
   }
 

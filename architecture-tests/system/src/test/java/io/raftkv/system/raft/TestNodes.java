@@ -182,7 +182,8 @@ final class TestNodes implements AutoCloseable {
             16 << 20,
             BatchLimits.DEFAULT),
         network,
-        new MemberSnapshots(data, DataKeys.none(), values, snapshotEvery, WalObserver.NONE),
+        new MemberSnapshots(
+            data, DataKeys.none(), values, snapshotEvery, () -> 1, WalObserver.NONE),
         codec(name),
         RaftObserver.NONE,
         () -> clocks.getOrDefault(name, LONG_AGO));

@@ -10,6 +10,7 @@ import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
+import io.raftkv.system.harness.FileDamage;
 import io.raftkv.system.harness.RaftFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -120,11 +121,7 @@ final class TwoHolders implements AutoCloseable {
 
   /** Returns the contents of the node's files, except for locks and unfinished files. */
   Map<Path, ByteBuffer> files(String name) throws IOException {
-    Map<Path, ByteBuffer> contents = new TreeMap<>();
-    for (Path file : RaftFiles.named(nodes.data(name), "(?!LOCK|.*\\.(lock|tmp)).*")) {
-      contents.put(file, ByteBuffer.wrap(Files.readAllBytes(file)));
-    }
-    return contents;
+    return FileDamage.contents(nodes.data(name));
   }
 
   /** Stops all nodes, and gives them the files that they had after the last write. */
@@ -145,15 +142,9 @@ final class TwoHolders implements AutoCloseable {
         if (path.endsWith("flushed")) {
           Files.createLink(path, link(name));
         }
-        write(path, file.getValue());
+        FileDamage.write(path, file.getValue());
       }
     }
-  }
-
-  static void write(Path file, ByteBuffer content) throws IOException {
-    byte[] bytes = new byte[content.remaining()];
-    content.get(0, bytes);
-    Files.write(file, bytes);
   }
 
   @Override

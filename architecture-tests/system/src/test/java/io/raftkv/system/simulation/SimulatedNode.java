@@ -179,7 +179,7 @@ final class SimulatedNode {
     GroupValues values = newValueLog();
     var store =
         new MemberSnapshots(
-            folder, DataKeys.none(), values, WRITES_BETWEEN_SNAPSHOTS, WalObserver.NONE);
+            folder, DataKeys.none(), values, WRITES_BETWEEN_SNAPSHOTS, () -> 1, WalObserver.NONE);
     snapshots.add(store);
     var options =
         new RaftOptions(

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.offline.Progress;
+import io.raftkv.adapters.storage.offline.ToolResult;
 import io.raftkv.adapters.storage.offline.restore.Restorer;
 import io.raftkv.client.ByteSequence;
 import io.raftkv.client.RaftKvClient;
@@ -78,9 +79,9 @@ final class ReleaseRecorder {
     expect(ReleasedData.STANDALONE, ReleasedData.summary(ReleasedData.replay(standalone)));
 
     Path restored = work.resolve("restored");
-    Restorer.Result result =
+    ToolResult<Restorer.Result> result =
         Restorer.of(release.backup(), restored, DataKeys.none(), Progress.NONE);
-    assertTrue(result instanceof Restorer.Result.Restored, result::toString);
+    assertTrue(result instanceof ToolResult.Done, result::toString);
     expect(ReleasedData.BACKUP, ReleasedData.summary(ReleasedData.replay(restored)));
     recordRestored(restored, expected.getProperty(ReleasedData.API_KEY));
 

@@ -147,9 +147,8 @@ record ReleasedData(Path folder) {
 
   /** Returns a node's state after all entries of its log, committed or not. Changes no file. */
   static AppliedState replayMember(Path data) throws IOException {
-    return assertInstanceOf(
-            QuorumRecovery.Result.Recovered.class,
-            QuorumRecovery.of(data, DataKeys.none(), member(data), true, Progress.NONE))
+    return QuorumRecovery.of(data, DataKeys.none(), member(data), true, Progress.NONE)
+        .orElseThrow(AssertionError::new)
         .report()
         .state();
   }

@@ -117,9 +117,7 @@ final class ReleasedFoldersIT {
       Properties expected = release.expected();
       Path data = release.unpack(ReleasedData.STANDALONE, work.resolve("replayed"));
       FolderReport report =
-          assertInstanceOf(
-                  Verifier.Result.Verified.class, Verifier.of(data, DataKeys.none(), Progress.NONE))
-              .report();
+          Verifier.of(data, DataKeys.none(), Progress.NONE).orElseThrow(AssertionError::new);
       assertTrue(report.isSound(), report::toString);
       assertEquals(2, report.snapshots().size());
       assertTrue(report.segments().size() > 2, report::toString);
@@ -172,11 +170,8 @@ final class ReleasedFoldersIT {
       Properties expected = release.expected();
       Path data = release.unpack(ReleasedData.MEMBER, work.resolve(ReleasedData.MEMBER));
       MemberReport report =
-          assertInstanceOf(
-                  MemberVerifier.Result.Verified.class,
-                  MemberVerifier.of(
-                      data, DataKeys.none(), ReleasedData.member(data), Progress.NONE))
-              .report();
+          MemberVerifier.of(data, DataKeys.none(), ReleasedData.member(data), Progress.NONE)
+              .orElseThrow(AssertionError::new);
       assertEquals(List.of(), report.damage());
       assertNull(report.refusal());
       AppliedState state = ReleasedData.replayMember(data);
@@ -230,7 +225,8 @@ final class ReleasedFoldersIT {
       Path data = work.resolve("restored");
       assertInstanceOf(
           Restorer.Result.Restored.class,
-          Restorer.of(release.backup(), data, DataKeys.none(), Progress.NONE));
+          Restorer.of(release.backup(), data, DataKeys.none(), Progress.NONE)
+              .orElseThrow(AssertionError::new));
       assertEquals(
           release.expected().getProperty(ReleasedData.BACKUP),
           ReleasedData.summary(ReleasedData.replay(data)));

@@ -6,13 +6,8 @@ import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.EtcdSettings;
 import io.raftkv.bootstrap.config.MemberSettings;
 import io.raftkv.bootstrap.config.Settings;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -54,30 +49,16 @@ final class Discovery {
   }
 
   /** Returns the configuration with the discovered members, if the node needs them. Blocks. */
-  Configuration complete(Configuration configuration, Path memberFile, boolean isFromEtcd)
+  Configuration complete(Configuration configuration, String nodeId, boolean knowsMembers)
       throws ConfigException {
-    Properties member = storedMember(memberFile);
-    // A node keeps the list only once its cluster has had a leader.
-    boolean knowsMembers = Boolean.parseBoolean(member.getProperty("joined")) || isFromEtcd;
     if (replacesList(flags)
         && !knowsMembers
         && !configuration.value(MemberSettings.AWAIT_ADMISSION)) {
       return discovered(configuration);
     }
-    String nodeId = member.getProperty("node_id", "");
     return SrvRecords.isNodeId(nodeId)
         ? new EtcdTranslation(flags, nodeId).translate(environment)
         : configuration;
-  }
-
-  private static Properties storedMember(Path file) {
-    Properties member = new Properties();
-    try (InputStream in = Files.newInputStream(file)) {
-      member.load(in);
-    } catch (IOException | IllegalArgumentException missingOrReportedByTheStart) {
-      member.clear();
-    }
-    return member;
   }
 
   private Configuration discovered(Configuration configuration) throws ConfigException {

@@ -39,10 +39,12 @@ public record EtcdCommandLine(
     this(outcome, List.of(), List.of(), (configuration, _, _) -> configuration, EtcdDataFlags.NONE);
   }
 
-  /** A step that may read the data folder, and wait for other members. */
+  /** A step that may wait for other members. */
   public interface Completion {
-    /** Takes the file of the node's identity, and whether data from etcd name the members. */
-    Configuration complete(Configuration configuration, Path memberFile, boolean isFromEtcd)
+    /**
+     * Takes the stored id of the node, empty if it has none, and whether its data name the members.
+     */
+    Configuration complete(Configuration configuration, String nodeId, boolean knowsMembers)
         throws ConfigException;
   }
 

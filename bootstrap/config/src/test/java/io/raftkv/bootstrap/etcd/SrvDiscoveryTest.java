@@ -17,7 +17,6 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -82,6 +81,9 @@ final class SrvDiscoveryTest {
     }
   }
 
+  private String storedId = "";
+  private boolean knowsMembers;
+
   private Configuration member(int port, String... flags) throws ConfigException {
     List<String> all = new ArrayList<>(List.of(flags));
     all.addAll(
@@ -93,8 +95,8 @@ final class SrvDiscoveryTest {
     return line.discovery()
         .complete(
             assertInstanceOf(ConfigOutcome.Run.class, line.outcome()).configuration(),
-            data.resolve("member.properties"),
-            false);
+            storedId,
+            knowsMembers);
   }
 
   private void assertRefused(String reason, int port, String... flags) {
@@ -132,9 +134,9 @@ final class SrvDiscoveryTest {
   @Test
   void aMemberNeedsNoDnsOnceItsClusterExists() throws Exception {
     String id = member(1, SRV).value(Settings.NODE_ID);
-    Path file = Files.writeString(data.resolve("member.properties"), "node_id=" + id);
+    storedId = id;
     assertEquals(3, member(1, SRV).value(Settings.INITIAL_CLUSTER).size());
-    Files.writeString(file, "joined=true\nnode_id=" + id);
+    knowsMembers = true;
     service = "";
     assertEquals(id, member(1, SRV).value(Settings.NODE_ID));
     assertFalse(member(1, SRV).value(Settings.BOOTSTRAP));

@@ -1,5 +1,9 @@
 package io.raftkv.bootstrap.doctor;
 
+import io.raftkv.adapters.storage.directory.DataDirectory;
+import io.raftkv.adapters.storage.directory.Plan;
+import io.raftkv.adapters.storage.directory.Purpose;
+import io.raftkv.adapters.storage.offline.IoErrors;
 import io.raftkv.bootstrap.config.BackupSettings;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
@@ -28,7 +32,10 @@ public final class Doctor {
     RunningNodes runningNodes = new HttpRunningNodes(configuration, clock);
     checks.add(new SettingsCheck(configuration));
     checks.add(new MachineCheck(configuration, Machine.here(), () -> ServerJvm.by(environment)));
-    checks.add(new ValuesCheck(configuration, () -> ServerJvm.by(environment)));
+    Path data = configuration.value(Settings.DATA_DIR);
+    DataDirectory found = DataDirectory.read(data, configuration.raftFolder(), IoErrors::describe);
+    checks.add(() -> refusals(found, configuration.value(Settings.RAFT_ENABLED)));
+    checks.add(new ValuesCheck(configuration, found, () -> ServerJvm.by(environment)));
     Duration slow = configuration.slowSync();
     folders(configuration)
         .forEach((setting, folder) -> checks.add(new DiskCheck(setting, folder, slow)));
@@ -48,6 +55,19 @@ public final class Doctor {
         .ifPresent(location -> checks.add(new BackupCheck(configuration, location)));
     checks.add(new ClockCheck(configuration, runningNodes));
     checks.add(new AlarmsCheck(runningNodes));
+  }
+
+  /** Returns a failure if the server would refuse the data folder. */
+  private static List<Finding> refusals(DataDirectory found, boolean inCluster) {
+    Plan plan = Plan.of(found, inCluster ? Purpose.SERVE_IN_CLUSTER : Purpose.SERVE_ALONE);
+    if (inCluster && plan instanceof Plan.Proceed) {
+      plan = Plan.of(found, Purpose.OPEN_REPLICA);
+    }
+    return plan instanceof Plan.Refused no
+        ? List.of(
+            Finding.fail(
+                Settings.DATA_DIR.name(), no.reason(), "no server starts until that is repaired"))
+        : List.of();
   }
 
   /** Returns the folders whose disks must be fast, by the names of their settings. */

@@ -4,7 +4,6 @@ import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.adapters.storage.offline.inspect.FolderUsage;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.HeapBudget;
-import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.StoreBudget;
 import java.io.IOException;
 import java.util.List;
@@ -21,9 +20,11 @@ final class ValuesCheck implements Check {
   private static final long LOG_BYTES_MAX = 2_000_000_000;
 
   private final Configuration configuration;
+  private final DataDirectory found;
   private final ServerJvm.Source jvm;
 
-  ValuesCheck(Configuration configuration, ServerJvm.Source jvm) {
+  ValuesCheck(Configuration configuration, DataDirectory found, ServerJvm.Source jvm) {
+    this.found = found;
     this.configuration = configuration;
     this.jvm = jvm;
   }
@@ -35,9 +36,7 @@ final class ValuesCheck implements Check {
       return List.of(
           evaluate(
               HeapBudget.of(server.heapBytes(), server.regionBytes(), configuration),
-              FolderUsage.of(
-                  DataDirectory.read(configuration.value(Settings.DATA_DIR)),
-                  configuration.raftFolder())));
+              FolderUsage.of(found, configuration.raftFolder())));
     } catch (IOException e) {
       return List.of(); // the check of the memory reports that the JVM does not start
     }

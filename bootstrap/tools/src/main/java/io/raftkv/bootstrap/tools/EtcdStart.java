@@ -2,14 +2,15 @@ package io.raftkv.bootstrap.tools;
 
 import io.raftkv.adapters.raft.OfflineRaftMember;
 import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.directory.ConversionMark;
 import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.adapters.storage.directory.EtcdFiles;
+import io.raftkv.adapters.storage.directory.EtcdPeers;
 import io.raftkv.adapters.storage.directory.MemberFolder;
 import io.raftkv.adapters.storage.directory.Obstacle;
 import io.raftkv.adapters.storage.directory.Plan;
 import io.raftkv.adapters.storage.directory.Purpose;
 import io.raftkv.adapters.storage.keyring.StoredKeys;
-import io.raftkv.adapters.storage.member.MemberSnapshots;
 import io.raftkv.adapters.storage.offline.IoErrors;
 import io.raftkv.adapters.storage.offline.restore.Conversion;
 import io.raftkv.adapters.storage.offline.restore.QuorumRecovery;
@@ -36,7 +37,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +61,7 @@ public final class EtcdStart {
   private Configuration configuration;
   private boolean usesMemberFolder;
   private boolean hasFilesOfEtcd;
+  private boolean asEtcd;
 
   public EtcdStart(Configuration given, EtcdDataFlags flags, Consumer<String> log) {
     this.folder = new MemberFolder(given.value(Settings.DATA_DIR), flags.walFolder());
@@ -78,11 +80,18 @@ public final class EtcdStart {
   public static Configuration discovered(EtcdCommandLine line, Configuration given)
       throws ConfigException {
     Path root = given.value(Settings.DATA_DIR);
-    Path data = MemberFolder.dataIn(root);
+    NodeFolders node = NodeFolders.of(root, null, DataKeys.none());
     boolean isFromEtcd =
         Files.exists(new EtcdFiles(root).database())
-            || !(DataDirectory.read(data).conversion() instanceof Stored.Absent);
-    return line.discovery().complete(given, MemberSnapshots.memberFile(data), isFromEtcd);
+            || !(DataDirectory.read(node.data()).conversion() instanceof Stored.Absent);
+    try {
+      OfflineMember.Identity own = node.member().identity();
+      // A node keeps the list only once its cluster has had a leader.
+      boolean knowsMembers = isFromEtcd || (own != null && node.member().hasJoined());
+      return line.discovery().complete(given, own == null ? "" : own.nodeId(), knowsMembers);
+    } catch (IOException | UnreadableBytesException reportedByTheStart) {
+      return given;
+    }
   }
 
   private static Configuration within(MemberFolder folder, Configuration given) {
@@ -100,6 +109,7 @@ public final class EtcdStart {
    * @param asEtcd false for kvstore, which only continues with a folder that bin/etcd has created
    */
   public @Nullable String prepare(boolean asEtcd) {
+    this.asEtcd = asEtcd;
     try {
       usesMemberFolder = asEtcd || folder.exists();
       if (usesMemberFolder
@@ -151,28 +161,26 @@ public final class EtcdStart {
     try {
       if (usesMemberFolder) {
         folder.lockOutEtcd();
-      } else {
-        new Conversion(data()).markServed();
       }
+      new Conversion(data()).markServed(asEtcd && !usesMemberFolder);
     } catch (IOException e) { // a node with a full disk must still serve
       log.accept(
-          (usesMemberFolder
-                  ? "etcd could still be started with "
-                      + folder.root()
-                      + ", and would lose writes: "
-                  : "a restore into " + folder.etcd().member() + " could go unnoticed: ")
-              + IoErrors.describe(e));
+          usesMemberFolder
+              ? "etcd could still be started with "
+                  + folder.root()
+                  + ", and would lose writes: "
+                  + IoErrors.describe(e)
+              : "the next start will not know that this node has served: " + IoErrors.describe(e));
     }
   }
 
   private void convertIfNeeded() throws IOException, UnreadableBytesException {
-    Conversion conversion = new Conversion(data());
     List<Path> files = folder.filesOfEtcd();
     if (files.isEmpty() || (files.size() == 1 && removeBlankDatabase())) {
       return;
     }
     hasFilesOfEtcd = true;
-    DataDirectory found = conversion.found();
+    DataDirectory found = new Conversion(data()).found();
     // Peers may know the node's identity, so a conversion with one stays if it can.
     boolean isCurrent =
         found.mark().isComplete()
@@ -182,10 +190,8 @@ public final class EtcdStart {
       return;
     }
     OfflineMember member = member(found.isConversionInterrupted() ? DataKeys.none() : keys());
-    if (conversion.isDisposable(member)) {
+    if (Conversion.isDisposable(found, member)) {
       convert(member, files);
-      String address = conversion.initialMembers().get(configuration.value(Settings.NODE_ID));
-      configuration = configuration.with(Settings.RAFT_ADDR, Objects.requireNonNull(address));
     } else if (!isCurrent) {
       throw ToolException.failed(
           "both etcd and RaftKV have written to "
@@ -208,9 +214,10 @@ public final class EtcdStart {
               + files);
     }
     log.accept("converting the data of etcd in " + folder.root() + "; its files are kept");
-    new StartConversion(folder, configuration, forcesNewCluster)
-        .run(member, EncryptionSettings.isEnabled(configuration) ? masters() : null)
-        .forEach(log);
+    String address =
+        new StartConversion(folder, configuration, forcesNewCluster)
+            .run(member, EncryptionSettings.isEnabled(configuration) ? masters() : null, log);
+    configuration = configuration.with(Settings.RAFT_ADDR, address);
   }
 
   /**
@@ -230,7 +237,7 @@ public final class EtcdStart {
     Conversion conversion = new Conversion(data());
     DataDirectory found = conversion.found();
     if ((found.newestSnapshot() == 0 && found.ownData().isEmpty())
-        || conversion.startRejectionReason() != null) {
+        || Plan.of(found, Purpose.SERVE_IN_CLUSTER) instanceof Plan.Refused) {
       return;
     }
     DataKeys keys = keys();
@@ -239,12 +246,14 @@ public final class EtcdStart {
       member.forgetNewIdentity();
     }
     if (member.identity() == null) {
-      conversion.forgetMembers();
-    } else if (!member.isOnlyMember(configuration.value(Settings.NODE_ID))) {
-      if (QuorumRecovery.evenIfEmpty(data(), keys, member)
-          instanceof QuorumRecovery.Result.Refused(String reason)) {
-        throw ToolException.failed("--force-new-cluster: " + reason);
+      ConversionMark mark = found.seedMark();
+      if (!mark.members().isEmpty() || !mark.peers().all().isEmpty()) {
+        conversion.complete(mark.fingerprint(), Map.of(), mark.origin(), EtcdPeers.NONE);
       }
+    } else if (!member.isOnlyMember(configuration.value(Settings.NODE_ID))) {
+      var _ =
+          QuorumRecovery.evenIfEmpty(data(), keys, member)
+              .orElseThrow(reason -> ToolException.failed("--force-new-cluster: " + reason));
       log.accept(
           "--force-new-cluster: this node is now the only member; wipe the others before you add them again, and remove the flag");
     }

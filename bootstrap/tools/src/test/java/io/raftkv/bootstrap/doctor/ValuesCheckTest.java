@@ -3,15 +3,20 @@ package io.raftkv.bootstrap.doctor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.adapters.storage.offline.inspect.FolderUsage;
 import io.raftkv.bootstrap.config.HeapBudget;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 final class ValuesCheckTest {
   private static final long GIB = 1L << 30;
 
   private static Finding check(boolean isNew, long room, String... flags) {
-    return new ValuesCheck(Checked.configuration(flags), () -> new ServerJvm(GIB, 0))
+    return new ValuesCheck(
+            Checked.configuration(flags),
+            DataDirectory.read(Path.of("none")),
+            () -> new ServerJvm(GIB, 0))
         .evaluate(
             HeapBudget.of(GIB, 0, Checked.configuration(flags)),
             new FolderUsage(isNew, false, room));

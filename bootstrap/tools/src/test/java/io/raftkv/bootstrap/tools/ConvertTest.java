@@ -8,6 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.directory.DataDirectory;
+import io.raftkv.adapters.storage.directory.Plan;
+import io.raftkv.adapters.storage.directory.Purpose;
 import io.raftkv.adapters.storage.offline.restore.Conversion;
 import io.raftkv.adapters.storage.value.GroupValues;
 import io.raftkv.adapters.storage.wal.WalObserver;
@@ -94,7 +97,7 @@ final class ConvertTest {
   private StateMachine convert(String from, String to, String... more) throws IOException {
     Ended ended = run(from, to, more);
     assertEquals(0, ended.code(), ended.err());
-    assertNull(conversion(to).startRejectionReason());
+    assertNull(startRejectionReason(conversion(to).folder()));
     Path copy = Files.createTempDirectory(folder, "started");
     Files.copy(
         snapshot(to),
@@ -133,6 +136,10 @@ final class ConvertTest {
     return machine;
   }
 
+  static @Nullable String startRejectionReason(Path data) {
+    return Plan.of(DataDirectory.read(data), Purpose.SERVE_IN_CLUSTER).rejectionReason();
+  }
+
   private Conversion conversion(String name) {
     return new Conversion(folder.resolve(name));
   }
@@ -143,7 +150,7 @@ final class ConvertTest {
   }
 
   private void assertNoStart(String reason, String name) throws IOException {
-    String given = String.valueOf(conversion(name).startRejectionReason());
+    String given = String.valueOf(startRejectionReason(conversion(name).folder()));
     assertTrue(given.contains(reason), given);
   }
 
@@ -270,14 +277,14 @@ final class ConvertTest {
     assertEquals(convert("m1", "m1", secret).view(), convert("m2", "m2", secret).view());
     assertEquals(
         Map.of("m1", "127.0.0.1:23201", "m2", "127.0.0.1:23202", "m3", "127.0.0.1:23203"),
-        conversion("m2").initialMembers());
+        conversion("m2").found().seedMark().members());
     assertRefused("give --node-id and --initial-cluster", run("m2", "m2", "--node-id=n"));
     assertEquals(0, run("m2", "m2", "--node-id=n", "--initial-cluster=n=localhost:1").code());
     assertRefused("name them with --initial-cluster", run("m2", "m2", "--initial-cluster=n"));
     assertEquals(0, run("m2", "m2", "--initial-cluster=n=localhost:1").code());
-    assertEquals(Map.of("n", "localhost:1"), conversion("m2").initialMembers());
+    assertEquals(Map.of("n", "localhost:1"), conversion("m2").found().seedMark().members());
     assertEquals(0, run("snapshot.db", "new").code());
-    assertEquals(Map.of(), conversion("new").initialMembers());
+    assertEquals(Map.of(), conversion("new").found().seedMark().members());
   }
 
   /**
@@ -290,13 +297,14 @@ final class ConvertTest {
     unzip("grown.zip", folder);
     assertEquals(
         convert(cluster + "/m1", "first").view(), convert(cluster + "/m3", "third").view());
-    Map<String, String> members = conversion("first").initialMembers();
+    Map<String, String> members = conversion("first").found().seedMark().members();
     assertEquals(Set.of("m1", "m2", "m3"), members.keySet());
-    assertEquals(members, conversion("third").initialMembers());
+    assertEquals(members, conversion("third").found().seedMark().members());
     assertEquals(
         conversion("first").found().seedMark().origin(),
         conversion("third").found().seedMark().origin());
-    assertEquals(Set.copyOf(members.values()), conversion("first").etcdPeers().all());
+    assertEquals(
+        Set.copyOf(members.values()), conversion("first").found().seedMark().peers().all());
   }
 
   private List<Path> snapFiles(String name) throws IOException {
@@ -319,8 +327,8 @@ final class ConvertTest {
     assertRefused("lacks the .snap file", run(from, "new"));
     assertFalse(Files.exists(folder.resolve("new")));
     assertEquals(0, run(from, "new", "--initial-cluster=n=localhost:1").code());
-    assertEquals(Set.of(), conversion("new").etcdPeers().members());
-    assertEquals(3, conversion("new").etcdPeers().others().size());
+    assertEquals(Set.of(), conversion("new").found().seedMark().peers().members());
+    assertEquals(3, conversion("new").found().seedMark().peers().others().size());
   }
 
   @Test
@@ -367,7 +375,7 @@ final class ConvertTest {
         Files.readAllBytes(folder.resolve("killed-3.7/member/snap/db")));
     assertNoStart("etcd has written to", "3.7");
     Files.move(folder.resolve("3.7/member"), folder.resolve("away"));
-    assertNull(conversion("3.7").startRejectionReason());
+    assertNull(startRejectionReason(conversion("3.7").folder()));
   }
 
   @Test

@@ -44,6 +44,16 @@ final class DoctorCommandTest {
   }
 
   @Test
+  void aFolderThatTheServerWouldRefuseIsAFailure() throws IOException {
+    Files.writeString(folder.resolve("member.properties"), "node_id=n1");
+    Ended ended = doctor(0);
+    assertEquals(1, ended.code(), ended.out());
+    assertTrue(
+        ended.out().matches("(?s).*\nfail  storage.data_dir: [^\n]* belongs to a node.*"),
+        ended.out());
+  }
+
+  @Test
   void anInvalidConfigurationEndsWithExitCodeTwo() {
     Ended ended = doctor(0, "--raft.bootstrap");
     assertEquals(2, ended.code(), ended.out());

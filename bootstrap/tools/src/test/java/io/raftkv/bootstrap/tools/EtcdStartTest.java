@@ -119,7 +119,9 @@ final class EtcdStartTest {
   @Test
   void aRestoredMemberTakesItsNameAndAddressFromTheFlags() throws IOException {
     var _ = prepared("bumped", "--initial-advertise-peer-urls=http://127.0.0.1:9");
-    assertEquals(Map.of("bumped", "127.0.0.1:9"), new Conversion(data("bumped")).initialMembers());
+    assertEquals(
+        Map.of("bumped", "127.0.0.1:9"),
+        new Conversion(data("bumped")).found().seedMark().members());
   }
 
   @Test
@@ -160,7 +162,7 @@ final class EtcdStartTest {
     Files.writeString(mark, "index=0");
     Files.delete(join("m1"));
     assertEquals(state, converted("m1"));
-    assertNull(new Conversion(data("m1")).startRejectionReason());
+    assertNull(ConvertTest.startRejectionReason(data("m1")));
   }
 
   @Test
@@ -210,7 +212,7 @@ final class EtcdStartTest {
     String existing = "--initial-cluster-state=existing";
     assertFalse(prepared("empty", FORCE, existing).configuration().value(Settings.BOOTSTRAP));
     assertTrue(prepared("m1", FORCE, existing).configuration().value(Settings.BOOTSTRAP));
-    assertEquals(Map.of(), new Conversion(data("m1")).initialMembers());
+    assertEquals(Map.of(), new Conversion(data("m1")).found().seedMark().members());
   }
 
   @Test
@@ -251,15 +253,15 @@ final class EtcdStartTest {
     create("3.7/member.properties");
     if (keepsMember) {
       prepared("3.7").served();
-      assertNull(new Conversion(root).startRejectionReason());
+      assertNull(ConvertTest.startRejectionReason(root));
     }
     Files.move(root.resolve("member"), folder.resolve("away"));
     prepared("3.7").served();
-    assertNull(new Conversion(root).startRejectionReason());
+    assertNull(ConvertTest.startRejectionReason(root));
 
     ConvertTest.unpackInto(folder.resolve("again"));
     Files.move(folder.resolve("again/3.7/member"), root.resolve("member"));
-    String reason = String.valueOf(new Conversion(root).startRejectionReason());
+    String reason = String.valueOf(ConvertTest.startRejectionReason(root));
     assertTrue(reason.matches(".* were restored .* move everything else away.*"), reason);
   }
 
@@ -277,7 +279,15 @@ final class EtcdStartTest {
     EtcdCommandLine line = EtcdCommandLine.read(flags, Map.of(), "3.7.0");
     Configuration given = assertInstanceOf(ConfigOutcome.Run.class, line.outcome()).configuration();
     assertThrows(ConfigException.class, () -> EtcdStart.discovered(line, given));
-    Files.writeString(create("new/" + file), "joined=true");
-    assertEquals(given, EtcdStart.discovered(line, given));
+    Path created = create("new/" + file);
+    assertEquals(given, EtcdStart.discovered(line, given), "the start reports damage");
+    if (file.endsWith("member.properties")) {
+      String identity =
+          "format=1\nnode_id=n\ncluster_id=%1$s\nincarnation=%1$s\n".formatted(new UUID(1, 1));
+      Files.writeString(created, identity);
+      assertThrows(ConfigException.class, () -> EtcdStart.discovered(line, given));
+      Files.writeString(created, identity + "joined=true");
+      assertEquals(given, EtcdStart.discovered(line, given));
+    }
   }
 }

@@ -7,6 +7,7 @@ import io.raftkv.adapters.storage.directory.Purpose;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.offline.Progress;
+import io.raftkv.adapters.storage.offline.ToolResult;
 import io.raftkv.application.port.UnreadableBytesException;
 import java.io.Closeable;
 import java.io.IOException;
@@ -20,21 +21,16 @@ import java.util.function.Function;
 public record OfflineFolder(DataDirectory found, Folder log, Folder snapshots) {
   /** The work of a tool, which runs while the folder is locked. */
   public interface Work<R> {
-    R run(OfflineFolder folder) throws IOException, UnreadableBytesException;
+    ToolResult<R> run(OfflineFolder folder) throws IOException, UnreadableBytesException;
   }
 
   /** Runs work that only reads. It keeps servers out, unless the lock file is missing. */
-  public static <R> R read(
-      Path path,
-      Purpose purpose,
-      DataKeys keys,
-      Progress progress,
-      Function<String, R> refused,
-      Work<R> work)
+  public static <R> ToolResult<R> read(
+      Path path, Purpose purpose, DataKeys keys, Progress progress, Work<R> work)
       throws IOException {
     DataDirectory found = DataDirectory.read(path);
     if (Plan.of(found, purpose) instanceof Plan.Refused no) {
-      return refused.apply(no.reason());
+      return new ToolResult.Refused<>(no.reason());
     }
     Function<String, Folder> view =
         name ->
@@ -42,41 +38,35 @@ public record OfflineFolder(DataDirectory found, Folder log, Folder snapshots) {
                 NioFolder.existing(path.resolve(name), keys), found.has(name + "/"), progress);
     return new OfflineFolder(
             found, view.apply(DataDirectory.LOG), view.apply(DataDirectory.SNAPSHOTS))
-        .locked(purpose, DataDirectory::read, refused, work);
+        .locked(purpose, DataDirectory::read, work);
   }
 
   /** Runs work that changes the folder, or creates it. It keeps servers and other tools out. */
-  public static <R> R change(
-      Path path, Purpose purpose, DataKeys keys, Function<String, R> refused, Work<R> work)
+  public static <R> ToolResult<R> change(Path path, Purpose purpose, DataKeys keys, Work<R> work)
       throws IOException {
     DataDirectory found = DataDirectory.read(path);
     if (Plan.of(found, purpose) instanceof Plan.Refused no) {
-      return refused.apply(no.reason());
+      return new ToolResult.Refused<>(no.reason());
     }
     Folder log = NioFolder.at(path.resolve(DataDirectory.LOG), keys);
     Folder snapshots = NioFolder.at(path.resolve(DataDirectory.SNAPSHOTS), keys);
-    return new OfflineFolder(found, log, snapshots)
-        .locked(purpose, DataDirectory::read, refused, work);
+    return new OfflineFolder(found, log, snapshots).locked(purpose, DataDirectory::read, work);
   }
 
   /** Takes the lock, checks the folder as the reader finds it then, and runs the work. */
-  public <R> R locked(
-      Purpose purpose,
-      Function<Path, DataDirectory> reader,
-      Function<String, R> refused,
-      Work<R> work)
-      throws IOException {
+  public <R> ToolResult<R> locked(
+      Purpose purpose, Function<Path, DataDirectory> reader, Work<R> work) throws IOException {
     String name = DataDirectory.LOCK;
     try (Closeable lock = log instanceof ReadOnlyFolder ? log.tryShare(name) : log.tryLock(name)) {
       if (lock == null) {
-        return refused.apply(found.path() + " is in use by " + holderAndAdvice(purpose));
+        return new ToolResult.Refused<>(found.path() + " is in use by " + holderAndAdvice(purpose));
       }
       DataDirectory now = reader.apply(found.path());
       return Plan.of(now, purpose) instanceof Plan.Refused no
-          ? refused.apply(no.reason())
+          ? new ToolResult.Refused<>(no.reason())
           : work.run(new OfflineFolder(now, log, snapshots));
     } catch (UnreadableBytesException e) {
-      return refused.apply(String.valueOf(e.getMessage()));
+      return new ToolResult.Refused<>(String.valueOf(e.getMessage()));
     }
   }
 

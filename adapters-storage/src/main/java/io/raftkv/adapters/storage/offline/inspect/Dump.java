@@ -5,6 +5,7 @@ import io.raftkv.adapters.storage.directory.Purpose;
 import io.raftkv.adapters.storage.disk.DiskFile;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.offline.Progress;
+import io.raftkv.adapters.storage.offline.ToolResult;
 import io.raftkv.adapters.storage.offline.folder.OfflineFolder;
 import io.raftkv.adapters.storage.offline.folder.ReadOnlyFolder;
 import io.raftkv.adapters.storage.recovery.Recovery;
@@ -85,13 +86,13 @@ public final class Dump {
   public static Result ofFolder(
       Path dataFolder, DataKeys keys, Range range, DumpSink sink, Progress progress)
       throws IOException {
-    return OfflineFolder.read(
-        dataFolder,
-        Purpose.DUMP,
-        keys,
-        progress,
-        Result.Unusable::new,
-        folder -> ofLog(folder.log(), folder.snapshots(), range, sink, progress));
+    OfflineFolder.Work<Result> work =
+        folder ->
+            new ToolResult.Done<>(ofLog(folder.log(), folder.snapshots(), range, sink, progress));
+    return switch (OfflineFolder.read(dataFolder, Purpose.DUMP, keys, progress, work)) {
+      case ToolResult.Done<Result>(Result shown) -> shown;
+      case ToolResult.Refused<Result>(String reason) -> new Result.Unusable(reason);
+    };
   }
 
   /** Shows the log in these folders. */

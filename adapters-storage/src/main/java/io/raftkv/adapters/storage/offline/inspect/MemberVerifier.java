@@ -3,6 +3,7 @@ package io.raftkv.adapters.storage.offline.inspect;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.directory.Purpose;
 import io.raftkv.adapters.storage.offline.Progress;
+import io.raftkv.adapters.storage.offline.ToolResult;
 import io.raftkv.adapters.storage.offline.folder.OfflineFolder;
 import io.raftkv.adapters.storage.recovery.StartPreview;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
@@ -11,55 +12,33 @@ import io.raftkv.application.port.log.OfflineMember;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 
 /** Verifies all files of a cluster node and lists the damage. */
 public final class MemberVerifier {
   private MemberVerifier() {}
 
-  public sealed interface Result {
-    /** The data folder belongs to no cluster. */
-    record NoMember() implements Result {}
-
-    /** The folder cannot be verified. The reason says why, and what to do. */
-    record Unusable(String reason) implements Result {}
-
-    /** All readable files were verified. */
-    record Verified(MemberReport report) implements Result {}
-  }
-
   /**
-   * Verifies the node, and changes nothing.
+   * Verifies a node that has an identity, and changes nothing.
    *
    * @throws IOException if the folders or the node's identity cannot be read
    */
-  public static Result of(Path dataFolder, DataKeys keys, OfflineMember member, Progress progress)
-      throws IOException {
-    try {
-      OfflineMember.Identity identity = member.identity();
-      return identity == null
-          ? new Result.NoMember()
-          : OfflineFolder.read(
-              dataFolder,
-              Purpose.VERIFY_MEMBER,
-              keys,
-              progress,
-              Result.Unusable::new,
-              folder -> new Result.Verified(verify(folder, identity, member, progress)));
-    } catch (UnreadableBytesException e) {
-      return new Result.Unusable(String.valueOf(e.getMessage()));
-    }
+  public static ToolResult<MemberReport> of(
+      Path dataFolder, DataKeys keys, OfflineMember member, Progress progress) throws IOException {
+    OfflineFolder.Work<MemberReport> work =
+        folder -> new ToolResult.Done<>(verify(folder, member, progress));
+    return OfflineFolder.read(dataFolder, Purpose.VERIFY_MEMBER, keys, progress, work);
   }
 
-  private static MemberReport verify(
-      OfflineFolder folder,
-      OfflineMember.Identity identity,
-      OfflineMember member,
-      Progress progress)
+  private static MemberReport verify(OfflineFolder folder, OfflineMember member, Progress progress)
       throws IOException, UnreadableBytesException {
+    OfflineMember.Identity identity = Objects.requireNonNull(member.identity());
     SnapshotFolder stored = new SnapshotFolder(folder.snapshots());
     FileReports reports = new FileReports(folder.log(), folder.snapshots(), stored, progress);
-    List<String> damage = new ArrayList<>();
+    Set<String> damage = new LinkedHashSet<>();
     List<FileReport> snapshots = new ArrayList<>();
     long covered = 0;
     for (SnapshotFolder.Stored one : stored.newestFirst()) {
@@ -87,28 +66,17 @@ public final class MemberVerifier {
         covered = stored.newestFirst().getFirst().index(); // other members replace its value files
       }
     }
-    String incomplete =
-        log instanceof OfflineMember.Log.Sound sound
-            ? member.incompleteLogReason(Math.max(covered, sound.last()))
-            : null;
-    if (incomplete != null) {
-      damage.add(incomplete);
-
-    } else if (log instanceof OfflineMember.Log.Sound sound && sound.hasLostItsEnd(covered)) {
-      damage.add(
-          "the log ends with entry "
-              + sound.last()
-              + ", and this node had acknowledged entry "
-              + sound.acknowledged()
-              + ": its end is damaged or lost, and the node gets it from the others, if there are any");
+    if (log instanceof OfflineMember.Log.Sound sound) {
+      String incomplete = member.incompleteLogReason(Math.max(covered, sound.last()));
+      if (incomplete != null) {
+        damage.add(incomplete);
+      } else if (sound.hasLostItsEnd(covered)) {
+        damage.add(
+            "the log ends with entry %s, and this node had acknowledged entry %s: its end is damaged or lost, and the node gets it from the others, if there are any"
+                .formatted(sound.last(), sound.acknowledged()));
+      }
     }
-    return new MemberReport(
-        identity,
-        snapshots,
-        log,
-        damage,
-        StrayFiles.notes(folder.log(), folder.snapshots()),
-        covered,
-        refusal);
+    List<String> notes = StrayFiles.notes(folder.log(), folder.snapshots());
+    return new MemberReport(identity, snapshots, log, List.copyOf(damage), notes, covered, refusal);
   }
 }

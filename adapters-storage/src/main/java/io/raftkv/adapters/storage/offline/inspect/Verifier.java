@@ -5,6 +5,7 @@ import io.raftkv.adapters.storage.directory.Purpose;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.offline.IoErrors;
 import io.raftkv.adapters.storage.offline.Progress;
+import io.raftkv.adapters.storage.offline.ToolResult;
 import io.raftkv.adapters.storage.offline.folder.OfflineFolder;
 import io.raftkv.adapters.storage.recovery.Recovery;
 import io.raftkv.adapters.storage.segment.DurableMark;
@@ -33,27 +34,19 @@ public final class Verifier {
     this.reports = reports;
   }
 
-  public sealed interface Result {
-    /** The folder cannot be verified. The reason says why, and what to do. */
-    record Unusable(String reason) implements Result {}
-
-    /** All readable files were verified. */
-    record Verified(FolderReport report) implements Result {}
-  }
-
   /**
    * Verifies the data folder, and changes nothing.
    *
    * @throws IOException if the folders cannot be read; an unreadable file is reported as damage
    */
-  public static Result of(Path dataFolder, DataKeys keys, Progress progress) throws IOException {
+  public static ToolResult<FolderReport> of(Path dataFolder, DataKeys keys, Progress progress)
+      throws IOException {
     return OfflineFolder.read(
         dataFolder,
         Purpose.VERIFY_ALONE,
         keys,
         progress,
-        Result.Unusable::new,
-        folder -> new Result.Verified(of(folder.log(), folder.snapshots(), progress)));
+        folder -> new ToolResult.Done<>(of(folder.log(), folder.snapshots(), progress)));
   }
 
   /** Verifies these folders, which nobody may change meanwhile. */

@@ -10,6 +10,7 @@ import io.raftkv.adapters.storage.directory.Purpose;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.keyring.StoredKeys;
+import io.raftkv.adapters.storage.offline.ToolResult;
 import io.raftkv.adapters.storage.offline.folder.OfflineFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
@@ -30,42 +31,7 @@ import org.jspecify.annotations.Nullable;
  * The conversion of a data folder from etcd. Files of etcd in the same folder are never changed. No
  * server starts with a conversion that was interrupted.
  */
-public final class Conversion {
-  private final Path folder;
-
-  public Conversion(Path dataFolder) {
-    this.folder = dataFolder;
-  }
-
-  /**
-   * Returns why no member may start with the folder, and what to do; null if one may. Changes
-   * nothing.
-   */
-  public @Nullable String startRejectionReason() {
-    return Plan.of(DataDirectory.read(folder), Purpose.SERVE_IN_CLUSTER).rejectionReason();
-  }
-
-  /**
-   * Returns the addresses of the members with which a converted node creates its cluster, by name.
-   * Returns none if the folder was not converted, or has a later snapshot, or was recovered.
-   */
-  public Map<String, String> initialMembers() throws IOException {
-    return found().seedMark().members();
-  }
-
-  /** Returns where etcd must have stopped before the node first serves. */
-  public EtcdPeers etcdPeers() throws IOException {
-    return found().seedMark().peers();
-  }
-
-  /** Drops the {@link #etcdPeers}. Only for the server, which holds the folder's lock. */
-  public void forgetEtcdPeers() throws IOException {
-    ConversionMark mark = found().mark();
-    if (mark.isComplete()) {
-      mark.withoutPeers(mark.hasServed()).write(folder);
-    }
-  }
-
+public record Conversion(Path folder) {
   /** Reads the folder, and fails if a part of it is damaged. */
   public DataDirectory found() throws IOException {
     return checked(Purpose.CONTINUE_CONVERSION);
@@ -121,31 +87,34 @@ public final class Conversion {
   }
 
   /**
-   * Notes that the node serves. From then on, a start notices a restore of the very snapshot that
-   * was converted. Only for the server, which holds the folder's lock.
+   * Notes that the node serves, so that later starts do not wait for the peers of etcd. Only for
+   * the server, which holds the folder's lock.
+   *
+   * @param replacesEtcd whether a start must notice a restore of the very snapshot that was
+   *     converted
    */
-  public void markServed() throws IOException {
+  public void markServed(boolean replacesEtcd) throws IOException {
     ConversionMark mark = found().mark();
-    if (!mark.isComplete() || mark.hasServed()) {
-      return;
+    ConversionMark served = mark.withoutPeers(mark.hasServed() || replacesEtcd);
+    if (mark.isComplete() && !served.equals(mark)) {
+      EtcdFiles etcd = new EtcdFiles(folder);
+      if (replacesEtcd && etcd.exist()) {
+        NioFolder.mark(etcd.superseded());
+      }
+      served.write(folder);
     }
-    EtcdFiles etcd = new EtcdFiles(folder);
-    if (etcd.exist()) {
-      NioFolder.mark(etcd.superseded());
-    }
-    mark.withoutPeers(true).write(folder);
   }
 
-  /** Returns whether the node has nothing but a conversion, because it has never had a leader. */
-  public boolean isDisposable(OfflineMember member) throws IOException, UnreadableBytesException {
-    DataDirectory found = found();
+  /** Returns whether a node has nothing but a conversion, because it has never had a leader. */
+  public static boolean isDisposable(DataDirectory found, OfflineMember member)
+      throws IOException, UnreadableBytesException {
     if (found.isConversionInterrupted() || found.ownData().isEmpty()) {
       return true;
     }
     return found.seedMark().isComplete()
         && (member.identity() == null
             || member.isNew()
-            || (member.read(Long.MAX_VALUE, _ -> {}) instanceof OfflineMember.Log.Sound log
+            || (member.read(found.mark().index(), _ -> {}) instanceof OfflineMember.Log.Sound log
                 && log.last() < log.first()
                 && log.acknowledged() <= found.mark().index()));
   }
@@ -167,23 +136,13 @@ public final class Conversion {
         });
   }
 
-  /** Leaves the initial members to the settings. */
-  public void forgetMembers() throws IOException {
-    ConversionMark mark = found().seedMark();
-    if (!mark.members().isEmpty() || !mark.peers().all().isEmpty()) {
-      complete(mark.fingerprint(), Map.of(), mark.origin(), EtcdPeers.NONE);
-    }
-  }
-
   private void locked(Purpose purpose, SnapshotFolder.Step step) throws IOException {
-    OfflineFolder.Work<String> work =
+    OfflineFolder.Work<Path> work =
         _ -> {
           step.run();
-          return "";
+          return new ToolResult.Done<>(folder);
         };
-    String refusal = OfflineFolder.change(folder, purpose, DataKeys.none(), reason -> reason, work);
-    if (!refusal.isEmpty()) {
-      throw new IOException(refusal);
-    }
+    var _ =
+        OfflineFolder.change(folder, purpose, DataKeys.none(), work).orElseThrow(IOException::new);
   }
 }

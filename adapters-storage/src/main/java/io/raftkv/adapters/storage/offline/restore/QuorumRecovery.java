@@ -5,13 +5,15 @@ import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.adapters.storage.directory.Purpose;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.offline.Progress;
+import io.raftkv.adapters.storage.offline.ToolResult;
 import io.raftkv.adapters.storage.offline.folder.OfflineFolder;
 import io.raftkv.adapters.storage.offline.folder.ReadOnlyFolder;
 import io.raftkv.adapters.storage.recovery.StartPreview;
-import io.raftkv.adapters.storage.snapshot.MalformedSnapshotException;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
+import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.log.OfflineMember;
+import io.raftkv.application.port.log.SnapshotStore.Skipped;
 import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.key.UnreadableValueException;
@@ -36,7 +38,7 @@ public final class QuorumRecovery {
   private final OfflineMember member;
   private final SeedState state;
   private final boolean takesShards;
-  private final List<SnapshotFolder.Stored> bad = new ArrayList<>();
+  private final List<Skipped> bad = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
   private boolean takesEmptyStore;
 
@@ -49,17 +51,12 @@ public final class QuorumRecovery {
     this.member = member;
   }
 
-  public sealed interface Result {
-    /** The recovery was refused. The reason says why, and what to do. */
-    record Refused(String reason) implements Result {}
-
-    /**
-     * The state was found. Unless this was a dry run, the folder is ready.
-     *
-     * @param kept the new places of the files; null after a dry run
-     */
-    record Recovered(Report report, @Nullable Kept kept) implements Result {}
-  }
+  /**
+   * The state that was found. Unless this was a dry run, the folder is ready.
+   *
+   * @param kept the new places of the files; null after a dry run
+   */
+  public record Recovered(Report report, @Nullable Kept kept) {}
 
   /**
    * The data of the node.
@@ -91,7 +88,7 @@ public final class QuorumRecovery {
    * @param dryRun whether to report only and change nothing
    * @throws IOException if a file cannot be read, or if the disk fails or is full
    */
-  public static Result of(
+  public static ToolResult<Recovered> of(
       Path dataFolder, DataKeys keys, OfflineMember member, boolean dryRun, Progress progress)
       throws IOException {
     try (SeedState state = new SeedState(keys)) {
@@ -100,8 +97,8 @@ public final class QuorumRecovery {
   }
 
   /** Works as {@link #of}, but also for a store that has never had a write. It gets no snapshot. */
-  public static Result evenIfEmpty(Path dataFolder, DataKeys keys, OfflineMember member)
-      throws IOException {
+  public static ToolResult<Recovered> evenIfEmpty(
+      Path dataFolder, DataKeys keys, OfflineMember member) throws IOException {
     try (SeedState state = new SeedState(keys)) {
       QuorumRecovery node = new QuorumRecovery(dataFolder, keys, member, state, false);
       node.takesEmptyStore = true;
@@ -110,35 +107,38 @@ public final class QuorumRecovery {
   }
 
   /** Loads the newest state of any group, and changes no file. */
-  static Result read(Path dataFolder, DataKeys keys, OfflineMember member, SeedState into)
-      throws IOException {
+  static ToolResult<Recovered> read(
+      Path dataFolder, DataKeys keys, OfflineMember member, SeedState into) throws IOException {
     return new QuorumRecovery(dataFolder, keys, member, into, true).recover(true, Progress.NONE);
   }
 
-  private Result recover(boolean dryRun, Progress progress) throws IOException {
-    OfflineFolder.Work<Result> work = folder -> run(folder.snapshots(), dryRun, progress);
+  private ToolResult<Recovered> recover(boolean dryRun, Progress progress) throws IOException {
+    OfflineFolder.Work<Recovered> work = folder -> run(folder.snapshots(), dryRun, progress);
     try {
       // A folder without an identity is refused, and must not even get a lock file.
       return dryRun || member.identity() == null
-          ? OfflineFolder.read(
-              dataFolder, Purpose.RECOVER, keys, Progress.NONE, Result.Refused::new, work)
-          : OfflineFolder.change(dataFolder, Purpose.RECOVER, keys, Result.Refused::new, work);
+          ? OfflineFolder.read(dataFolder, Purpose.RECOVER, keys, Progress.NONE, work)
+          : OfflineFolder.change(dataFolder, Purpose.RECOVER, keys, work);
     } catch (UnreadableBytesException e) {
-      return new Result.Refused(String.valueOf(e.getMessage()));
+      return new ToolResult.Refused<>(String.valueOf(e.getMessage()));
     } catch (UnreadableValueException e) {
       return refused(e.getMessage() + ": recover another node of the cluster, or restore a backup");
     }
   }
 
-  private Result run(Folder files, boolean dryRun, Progress progress)
+  private ToolResult<Recovered> run(Folder files, boolean dryRun, Progress progress)
       throws IOException, UnreadableBytesException {
     OfflineMember.Identity identity = member.identity();
     if (identity == null) {
-      return new Result.Refused(
+      return new ToolResult.Refused<>(
           "%s belongs to no node of a cluster: there is no %s in it; a server alone starts with it, raftkv migrate makes it the first of a cluster, and what was recovered or restored starts with raft.bootstrap"
               .formatted(dataFolder, DataDirectory.MEMBER));
     }
-    long covered = load(new SnapshotFolder(new ReadOnlyFolder(files, true, progress)), progress);
+    SnapshotFolder read = new SnapshotFolder(new ReadOnlyFolder(files, true, progress));
+    progress.expect(read.newestBytes());
+    SnapshotHeader loaded = state.target().loadNewest(read, bad);
+    long covered = loaded == null ? 0 : loaded.view().appliedIndex();
+    bad.forEach(snapshot -> notes.add(snapshot.reason()));
     return switch (member.read(covered, state.target()::apply)) {
       case OfflineMember.Log.Missing(String folder) ->
           refused(
@@ -181,30 +181,14 @@ public final class QuorumRecovery {
                 state.view(),
                 state.machine().authState(),
                 notes);
-        yield new Result.Recovered(report, dryRun ? null : writeSeed(new SnapshotFolder(files)));
+        Kept kept = dryRun ? null : writeSeed(new SnapshotFolder(files));
+        yield new ToolResult.Done<>(new Recovered(report, kept));
       }
     };
   }
 
-  private static Result.Refused refused(String reason) {
-    return new Result.Refused(reason + "; nothing was changed");
-  }
-
-  /**
-   * Loads the newest sound snapshot. Returns the index of its last entry, or 0 without a snapshot.
-   */
-  private long load(SnapshotFolder snapshots, Progress progress)
-      throws IOException, UnreadableBytesException {
-    for (SnapshotFolder.Stored stored : snapshots.newestFirst()) {
-      try {
-        progress.expect(snapshots.bytes(stored));
-        return state.target().load(snapshots, stored).view().appliedIndex();
-      } catch (MalformedSnapshotException e) {
-        bad.add(stored);
-        notes.add(snapshots.describe(stored) + " is corrupt " + e.getMessage());
-      }
-    }
-    return 0;
+  private static ToolResult<Recovered> refused(String reason) {
+    return new ToolResult.Refused<>(reason + "; nothing was changed");
   }
 
   /**
@@ -235,9 +219,7 @@ public final class QuorumRecovery {
     }
     SnapshotFolder.Step setAside =
         () -> {
-          for (SnapshotFolder.Stored damaged : bad) {
-            snapshots.setAside(damaged);
-          }
+          snapshots.setAside(bad);
           var _ = member.setLogAside();
         };
     SnapshotFolder.Stored stored = state.write(snapshots, true, setAside);

@@ -6,6 +6,7 @@ import io.raftkv.adapters.storage.directory.Plan;
 import io.raftkv.adapters.storage.directory.Purpose;
 import io.raftkv.adapters.storage.offline.Progress;
 import io.raftkv.adapters.storage.offline.SnapshotSummary;
+import io.raftkv.adapters.storage.offline.ToolResult;
 import io.raftkv.adapters.storage.offline.folder.OfflineFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotAdoption;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
@@ -31,25 +32,20 @@ import org.jspecify.annotations.Nullable;
 public final class Restorer {
   private Restorer() {}
 
+  /** A folder that is ready for a server. */
   public sealed interface Result {
-    /**
-     * The restore was refused, and the folder holds no new data. The reason says why, and what to
-     * do.
-     */
-    record Refused(String reason) implements Result {}
+    /** Describes the whole backup. */
+    SnapshotSummary summary();
 
-    /**
-     * The folder is ready for a server.
-     *
-     * @param authState the users, API keys and revoked tokens in the snapshot
-     */
+    /** Returns the users, API keys and revoked tokens in the backup. */
+    AuthState authState();
+
     record Restored(String file, long bytes, SnapshotSummary summary, AuthState authState)
         implements Result {}
 
     /**
-     * The folder is ready for a server, from a backup with shards.
+     * The folder was restored from a backup with shards.
      *
-     * @param summary describes the whole backup
      * @param shards the number of shards in the backup
      * @param own the shards that the folder has besides the first group
      * @param keys the number of keys in the folder
@@ -76,7 +72,7 @@ public final class Restorer {
    *
    * @throws IOException if the file or the disk fails, or if the disk is full
    */
-  public static Result of(Path file, Path dataFolder, DataKeys keys, Progress progress)
+  public static ToolResult<Result> of(Path file, Path dataFolder, DataKeys keys, Progress progress)
       throws IOException {
     try (InputStream first = Files.newInputStream(file);
         InputStream second = Files.newInputStream(file)) {
@@ -95,7 +91,7 @@ public final class Restorer {
    * @param from the origin of the stream, for messages
    * @throws IOException if the stream or the disk fails, or if the disk is full
    */
-  public static Result of(
+  public static ToolResult<Result> of(
       InputStream in, String from, Path dataFolder, DataKeys keys, Progress progress)
       throws IOException {
     return into(dataFolder, keys, folder -> adopt(folder, from, progress.counting(in), true));
@@ -105,20 +101,19 @@ public final class Restorer {
    * Works as {@link #of(InputStream, String, Path, DataKeys, Progress)}, for a server that only
    * shows the state. Its revisions begin with the snapshot's and are not bumped.
    */
-  public static Result onTrial(
+  public static ToolResult<Result> onTrial(
       InputStream in, String from, Path dataFolder, DataKeys keys, Progress progress)
       throws IOException {
     return into(dataFolder, keys, folder -> adopt(folder, from, progress.counting(in), false));
   }
 
   /** Runs a restore of any kind, without the shards that an interrupted one has left. */
-  static Result into(Path dataFolder, DataKeys keys, OfflineFolder.Work<Result> restore)
+  static ToolResult<Result> into(Path dataFolder, DataKeys keys, OfflineFolder.Work<Result> restore)
       throws IOException {
     return OfflineFolder.change(
         dataFolder,
         Purpose.RESTORE,
         keys,
-        Result.Refused::new,
         folder -> {
           WorkFolder.remove(dataFolder.resolve(DataDirectory.SHARDS));
           return restore.run(folder);
@@ -126,24 +121,25 @@ public final class Restorer {
   }
 
   /** Stores the snapshot in a folder that is checked and locked. */
-  static Result adopt(OfflineFolder locked, String from, InputStream source, boolean restored)
-      throws IOException {
+  static ToolResult<Result> adopt(
+      OfflineFolder locked, String from, InputStream source, boolean restored) throws IOException {
     try {
       SnapshotFolder folder = new SnapshotFolder(locked.snapshots());
       folder.removeUnfinished();
       SnapshotAdoption.Adopted adopted = new SnapshotAdoption(folder).ofSeed(source, restored);
-      return new Result.Restored(
-          folder.describe(adopted.stored()),
-          adopted.bytes(),
-          SnapshotSummary.of(adopted.header()),
-          adopted.authState());
+      return new ToolResult.Done<>(
+          new Result.Restored(
+              folder.describe(adopted.stored()),
+              adopted.bytes(),
+              SnapshotSummary.of(adopted.header()),
+              adopted.authState()));
     } catch (MalformedBytesException e) {
       return refused(from, e);
     }
   }
 
-  static Result refused(String from, MalformedBytesException e) {
-    return new Result.Refused(
+  static ToolResult<Result> refused(String from, MalformedBytesException e) {
+    return new ToolResult.Refused<>(
         e instanceof UnreadableBytesException unreadable
             ? String.valueOf(unreadable.in(from).getMessage())
             : "%s is not a whole snapshot: %s; nothing was restored: take another snapshot or backup"

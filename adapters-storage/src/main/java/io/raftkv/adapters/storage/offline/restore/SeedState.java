@@ -33,7 +33,7 @@ final class SeedState implements Closeable {
 
   /** Returns the state that a recovery fills. */
   RecoveryTarget target() {
-    return RecoveryTarget.of(ReplicatedState.of(machine));
+    return RecoveryTarget.of(ReplicatedState.of(machine), null);
   }
 
   AppliedState view() {

@@ -4,6 +4,7 @@ import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.DiskFile;
 import io.raftkv.adapters.storage.disk.DiskOutputStream;
 import io.raftkv.adapters.storage.disk.NioFolder;
+import io.raftkv.adapters.storage.offline.ToolResult;
 import io.raftkv.adapters.storage.snapshot.SnapshotWriter;
 import io.raftkv.application.port.log.OfflineMember;
 import io.raftkv.domain.command.Command;
@@ -76,18 +77,18 @@ public final class ShardRecovery {
   public @Nullable String add(long group, Path folder, DataKeys keys, OfflineMember member)
       throws IOException {
     SeedState state = new SeedState(keys);
-    QuorumRecovery.Result read;
+    ToolResult<QuorumRecovery.Recovered> read;
     try (state) {
       read = QuorumRecovery.read(folder, keys, member, state);
     }
     switch (read) {
-      case QuorumRecovery.Result.Refused(String reason) -> {
+      case ToolResult.Refused(String reason) -> {
         if (group == 0) {
           return reason;
         }
         notes.add("note: " + folder + " is left out: " + reason);
       }
-      case QuorumRecovery.Result.Recovered(QuorumRecovery.Report report, _) -> {
+      case ToolResult.Done(QuorumRecovery.Recovered(QuorumRecovery.Report report, _)) -> {
         if (group == 0) {
           if (clusterId != null && !clusterId.equals(report.identity().clusterId())) {
             return folder + " belongs to another cluster than the folders before it; leave it out";
@@ -254,10 +255,9 @@ public final class ShardRecovery {
 
   /** Loads a group, and finishes the transactions that other groups have committed. */
   private StateImage loadResolved(Replica replica, SeedState state) throws IOException {
-    if (QuorumRecovery.read(replica.folder(), replica.keys(), replica.member(), state)
-        instanceof QuorumRecovery.Result.Refused(String reason)) {
-      throw new IOException(reason);
-    }
+    var _ =
+        QuorumRecovery.read(replica.folder(), replica.keys(), replica.member(), state)
+            .orElseThrow(IOException::new);
     List<Command> secondaryWrites = new ArrayList<>();
     for (Replica primary : newest.values()) {
       for (TxnIntent intent : primary.ownership().intents().open()) {

@@ -6,6 +6,7 @@ import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.member.InitialMembersFile;
 import io.raftkv.adapters.storage.offline.Progress;
 import io.raftkv.adapters.storage.offline.SnapshotSummary;
+import io.raftkv.adapters.storage.offline.ToolResult;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
 import io.raftkv.adapters.storage.snapshot.SnapshotReader;
@@ -46,7 +47,7 @@ public final class ShardRestorer {
   }
 
   private interface Use {
-    Restorer.Result of(ShardRestorer read) throws IOException;
+    ToolResult<Restorer.Result> of(ShardRestorer read) throws IOException;
   }
 
   private ShardRestorer(SortedBackup backup, SnapshotHeader header, DataKeys dataKeys) {
@@ -72,7 +73,7 @@ public final class ShardRestorer {
    * @param from the origin of the stream, for messages
    * @param cluster null for one plain store with all keys
    */
-  public static Restorer.Result of(
+  public static ToolResult<Restorer.Result> of(
       InputStream in,
       String from,
       Path dataFolder,
@@ -93,7 +94,7 @@ public final class ShardRestorer {
         keys,
         _ -> {
           WorkFolder work = WorkFolder.at(dataFolder.resolve(DataDirectory.RESTORING));
-          Restorer.Result result =
+          ToolResult<Restorer.Result> result =
               read(progress.counting(in), from, keys, new SortedBackup(work, isOwn), use);
           work.close(); // after an error it stays, and marks the restore as unfinished
           return result;
@@ -103,7 +104,7 @@ public final class ShardRestorer {
   /**
    * Restores one group after the other for a trial, so that only the largest must fit in memory.
    */
-  public static Restorer.Result onTrial(
+  public static ToolResult<Restorer.Result> onTrial(
       InputStream in, String from, Path folder, DataKeys keys, Trial trial, Progress progress)
       throws IOException {
     try (WorkFolder work = WorkFolder.at(folder.resolve(DataDirectory.RESTORING))) {
@@ -116,7 +117,7 @@ public final class ShardRestorer {
     }
   }
 
-  private static Restorer.Result read(
+  private static ToolResult<Restorer.Result> read(
       InputStream source, String from, DataKeys keys, SortedBackup backup, Use use)
       throws IOException {
     try {
@@ -126,7 +127,7 @@ public final class ShardRestorer {
       }
       return backup.layout().ownedRanges().isAll()
           ? use.of(new ShardRestorer(backup, header, keys))
-          : new Restorer.Result.Refused(partial(from));
+          : new ToolResult.Refused<>(partial(from));
     } catch (MalformedBytesException e) {
       return Restorer.refused(from, e);
     } catch (UncheckedIOException e) {
@@ -134,13 +135,13 @@ public final class ShardRestorer {
     }
   }
 
-  private Restorer.Result plain(Path dataFolder) throws IOException {
+  private ToolResult<Restorer.Result> plain(Path dataFolder) throws IOException {
     List<SpooledKeys> all = backup.groups().values().stream().flatMap(List::stream).toList();
     return result(
         List.of(), write(dataFolder, backup.metadata(header.view().asRestored()), all).keys());
   }
 
-  private Restorer.Result node(Path dataFolder, NewCluster cluster) throws IOException {
+  private ToolResult<Restorer.Result> node(Path dataFolder, NewCluster cluster) throws IOException {
     SnapshotShards layout = backup.layout();
     StateMetadata metadata = backup.metadata(header.view().asRestored());
     List<Long> own = new ArrayList<>();
@@ -180,7 +181,7 @@ public final class ShardRestorer {
         List.of());
   }
 
-  private Restorer.Result tryEach(WorkFolder work, Trial trial) throws IOException {
+  private ToolResult<Restorer.Result> tryEach(WorkFolder work, Trial trial) throws IOException {
     StateMetadata metadata =
         backup.metadata(header.view().asRestored().withStoreId(Command.NO_STORE_ID));
     long keys = 0;
@@ -193,7 +194,7 @@ public final class ShardRestorer {
     }
     return keys == header.view().keys()
         ? result(List.of(), keys)
-        : new Restorer.Result.Refused(
+        : new ToolResult.Refused<>(
             "the shards have " + keys + " keys, but the backup says " + header.view().keys());
   }
 
@@ -207,12 +208,13 @@ public final class ShardRestorer {
     return SnapshotSummary.of(own);
   }
 
-  private Restorer.Result result(List<Long> own, long keys) {
-    return new Restorer.Result.FromShards(
-        SnapshotSummary.of(header),
-        backup.layout().map().live().size(),
-        own,
-        keys,
-        backup.authState());
+  private ToolResult<Restorer.Result> result(List<Long> own, long keys) {
+    return new ToolResult.Done<>(
+        new Restorer.Result.FromShards(
+            SnapshotSummary.of(header),
+            backup.layout().map().live().size(),
+            own,
+            keys,
+            backup.authState()));
   }
 }

@@ -6,6 +6,7 @@ import io.raftkv.adapters.storage.directory.Purpose;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.offline.Progress;
+import io.raftkv.adapters.storage.offline.ToolResult;
 import io.raftkv.adapters.storage.offline.folder.OfflineFolder;
 import io.raftkv.adapters.storage.offline.folder.ReadOnlyFolder;
 import io.raftkv.adapters.storage.recovery.Recovery;
@@ -20,7 +21,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,89 +36,72 @@ public final class StandaloneToCluster {
 
   private StandaloneToCluster() {}
 
-  public sealed interface Result {
-    /** The migration was refused, and nothing was changed. The reason says why, and what to do. */
-    record Refused(String reason) implements Result {}
-
-    /**
-     * The folder is ready.
-     *
-     * @param snapshot the path of the snapshot with the whole state
-     * @param replayed the number of log entries that were in no snapshot before
-     * @param logAside the new path of the log; null if there was no log to move
-     */
-    record Ready(AppliedState state, String snapshot, long replayed, @Nullable String logAside)
-        implements Result {}
-  }
+  /**
+   * A folder that is ready.
+   *
+   * @param snapshot the path of the snapshot with the whole state
+   * @param replayed the number of log entries that were in no snapshot before
+   * @param logAside the new path of the log; null if there was no log to move
+   */
+  public record Ready(
+      AppliedState state, String snapshot, long replayed, @Nullable String logAside) {}
 
   /**
    * Prepares the data folder.
    *
    * @throws IOException if a file cannot be read, or if the disk fails or is full
    */
-  public static Result of(Path dataFolder, DataKeys keys, Progress progress) throws IOException {
+  public static ToolResult<Ready> of(Path dataFolder, DataKeys keys, Progress progress)
+      throws IOException {
     try (SeedState state = new SeedState(keys)) {
       return OfflineFolder.change(
-          dataFolder,
-          Purpose.MIGRATE,
-          keys,
-          Result.Refused::new,
-          folder -> run(folder, state, progress));
+          dataFolder, Purpose.MIGRATE, keys, folder -> run(folder, state, progress));
     } catch (UnreadableValueException e) {
-      return new Result.Refused(
+      return new ToolResult.Refused<>(
           e.getMessage()
               + "; nothing was changed: overwrite or delete the keys that raftkv verify names, or restore a backup");
     }
   }
 
-  private static Result run(OfflineFolder folder, SeedState state, Progress progress)
+  private static ToolResult<Ready> run(OfflineFolder folder, SeedState state, Progress progress)
       throws IOException, UnreadableBytesException {
-
     Folder logRead = new ReadOnlyFolder(folder.log(), true, progress);
     SnapshotFolder read =
         new SnapshotFolder(new ReadOnlyFolder(folder.snapshots(), true, progress));
     progress.expect(bytes(logRead, read));
     Recovery.Result recovered = new Recovery(logRead, read, state.target()).run();
     return switch (recovered) {
-      case Recovery.Result.Refused refused -> new Result.Refused(refused.reason());
+      case Recovery.Result.Refused refused -> new ToolResult.Refused<>(refused.reason());
       case Recovery.Result.Recovered found ->
           found.lastIndex() == 0
-              ? new Result.Refused(
+              ? new ToolResult.Refused<>(
                   folder.found().path()
                       + " holds no data: nothing is to be migrated; start the first node of a"
                       + " cluster with another, empty folder")
-              : finish(folder, state, found);
+              : new ToolResult.Done<>(finish(folder, state, found));
     };
   }
 
   private static long bytes(Folder log, SnapshotFolder snapshots) throws IOException {
-    long bytes = 0;
-    List<SnapshotFolder.Stored> stored = snapshots.newestFirst();
-    if (!stored.isEmpty()) {
-      bytes += snapshots.bytes(stored.getFirst());
-    }
+    long bytes = snapshots.newestBytes();
     for (SegmentFile segment : SegmentFile.list(log)) {
       bytes += log.size(segment.name());
     }
     return bytes;
   }
 
-  private static Result finish(
+  private static Ready finish(
       OfflineFolder folder, SeedState state, Recovery.Result.Recovered found) throws IOException {
     state.readValues();
     SnapshotFolder snapshots = new SnapshotFolder(folder.snapshots());
-    for (SnapshotFolder.Stored bad : found.badSnapshots()) {
-      snapshots.setAside(bad);
-    }
+    snapshots.setAside(found.skipped());
     snapshots.removeUnfinished();
-    SnapshotFolder.Stored newest;
-    if (found.snapshotIndex() == found.lastIndex()) {
-      newest = snapshots.newestFirst().getFirst(); // the recovery has just verified it
-    } else {
-      newest = state.write(snapshots, false, () -> {});
-    }
+    SnapshotFolder.Stored newest =
+        found.snapshotIndex() == found.lastIndex()
+            ? snapshots.newestFirst().getFirst() // the recovery has just verified it
+            : state.write(snapshots, false, () -> {});
     String aside = folder.found().hasStandaloneLog() ? moveLog(folder.found().path()) : null;
-    return new Result.Ready(state.view(), snapshots.describe(newest), found.replayed(), aside);
+    return new Ready(state.view(), snapshots.describe(newest), found.replayed(), aside);
   }
 
   /**

@@ -10,6 +10,7 @@ import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.offline.OfflineData;
 import io.raftkv.adapters.storage.offline.Progress;
+import io.raftkv.adapters.storage.offline.ToolResult;
 import io.raftkv.adapters.storage.offline.restore.StandaloneToCluster;
 import io.raftkv.application.port.log.OfflineMember;
 import io.raftkv.domain.command.LogEntry;
@@ -64,14 +65,13 @@ final class MemberVerifierTest {
   @BeforeEach
   void createSnapshot() throws IOException {
     OfflineData.fill(data, (int) HELD, 0);
-    StandaloneToCluster.Result.Ready ready =
-        assertInstanceOf(
-            StandaloneToCluster.Result.Ready.class,
-            StandaloneToCluster.of(data, DataKeys.none(), Progress.NONE));
+    StandaloneToCluster.Ready ready =
+        StandaloneToCluster.of(data, DataKeys.none(), Progress.NONE)
+            .orElseThrow(AssertionError::new);
     snapshot = Path.of(ready.snapshot());
   }
 
-  private MemberVerifier.Result verify(
+  private ToolResult<MemberReport> verify(
       OfflineMember.@Nullable Identity identity,
       OfflineMember.Log log,
       @Nullable String rejectionReason)
@@ -82,8 +82,7 @@ final class MemberVerifierTest {
 
   private MemberReport report(OfflineMember.Log log, @Nullable String rejectionReason)
       throws IOException {
-    return assertInstanceOf(MemberVerifier.Result.Verified.class, verify(N1, log, rejectionReason))
-        .report();
+    return verify(N1, log, rejectionReason).orElseThrow(AssertionError::new);
   }
 
   @Test
@@ -154,11 +153,10 @@ final class MemberVerifierTest {
   }
 
   @Test
-  void otherFoldersAndFoldersInUseAreReported() throws IOException {
-    assertInstanceOf(MemberVerifier.Result.NoMember.class, verify(null, sound(0, 9), null));
+  void aFolderInUseIsRefused() throws IOException {
     try (Closeable lock = NioFolder.at(data.resolve("wal")).tryLock("LOCK")) {
       assertNotNull(lock);
-      assertInstanceOf(MemberVerifier.Result.Unusable.class, verify(N1, sound(0, 9), null));
+      assertInstanceOf(ToolResult.Refused.class, verify(N1, sound(0, 9), null));
     }
   }
 }

@@ -12,6 +12,7 @@ import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
 import io.raftkv.adapters.storage.offline.OfflineData;
 import io.raftkv.adapters.storage.offline.Progress;
+import io.raftkv.adapters.storage.offline.ToolResult;
 import io.raftkv.adapters.storage.offline.folder.ReadOnlyFolder;
 import io.raftkv.adapters.storage.wal.SampleLog;
 import io.raftkv.application.port.UnreadableBytesException;
@@ -310,9 +311,9 @@ final class VerifierTest {
   void otherFoldersAreRefusedUnchanged() throws IOException {
     Files.writeString(folder.resolve("a file"), "x");
     for (Path no : List.of(folder, folder.resolve("nowhere"), folder.resolve("a file"))) {
-      Verifier.Result.Unusable unusable =
+      ToolResult.Refused<?> unusable =
           assertInstanceOf(
-              Verifier.Result.Unusable.class, Verifier.of(no, DataKeys.none(), Progress.NONE));
+              ToolResult.Refused.class, Verifier.of(no, DataKeys.none(), Progress.NONE));
       assertTrue(unusable.reason().contains(no.toString()), unusable.reason());
       assertTrue(unusable.reason().endsWith("storage.data_dir"), unusable.reason());
     }
@@ -343,9 +344,7 @@ final class VerifierTest {
           }
         };
     FolderReport report =
-        assertInstanceOf(
-                Verifier.Result.Verified.class, Verifier.of(folder, DataKeys.none(), progress))
-            .report();
+        Verifier.of(folder, DataKeys.none(), progress).orElseThrow(AssertionError::new);
     assertTrue(report.isSound(), report.damage().toString());
     assertTrue(read[1] >= read[0] && read[1] < read[0] + 5_000, Arrays.toString(read));
     for (String in : FOLDERS) {
@@ -356,19 +355,19 @@ final class VerifierTest {
     Files.delete(folder.resolve("snapshots").resolve(names("snapshots", "snapshot-").getLast()));
     Files.delete(folder.resolve("snapshots").resolve(names("snapshots", "snapshot-").getFirst()));
     Files.delete(folder.resolve("snapshots"));
-    report =
-        assertInstanceOf(
-                Verifier.Result.Verified.class, Verifier.of(folder, DataKeys.none(), Progress.NONE))
-            .report();
+    report = Verifier.of(folder, DataKeys.none(), Progress.NONE).orElseThrow(AssertionError::new);
     assertFalse(report.isSound());
   }
 
   private String tryLockWhileVerifying() throws IOException {
-    return OfflineData.locked(
-        reading("wal"),
-        reading("snapshots"),
-        Purpose.VERIFY_MEMBER,
-        reason -> reason,
-        _ -> String.valueOf(disk.folder("wal").tryLock("LOCK")));
+    ToolResult<String> result =
+        OfflineData.locked(
+            reading("wal"),
+            reading("snapshots"),
+            Purpose.VERIFY_MEMBER,
+            _ -> new ToolResult.Done<>(String.valueOf(disk.folder("wal").tryLock("LOCK"))));
+    return result instanceof ToolResult.Refused(String reason)
+        ? reason
+        : result.orElseThrow(AssertionError::new);
   }
 }

@@ -11,7 +11,9 @@ import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.offline.OfflineData;
 import io.raftkv.adapters.storage.offline.Progress;
+import io.raftkv.adapters.storage.offline.ToolResult;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
+import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
 import io.raftkv.application.port.log.OfflineMember;
 import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.domain.command.Command;
@@ -122,20 +124,23 @@ final class QuorumRecoveryTest {
 
   private Path snapshot(long index) throws IOException {
     try (StateImage image = stateAt(index).image()) {
-      return Path.of(snapshots().describe(snapshots().write(image, 5).stored()));
+      return Path.of(
+          snapshots()
+              .describe(
+                  snapshots()
+                      .writeSeed(image, new SnapshotHeader(image.view(), 5), List.of(), () -> {})));
     }
   }
 
-  private QuorumRecovery.Result.Recovered recovered(boolean dryRun) throws IOException {
-    return assertInstanceOf(
-        QuorumRecovery.Result.Recovered.class,
-        QuorumRecovery.of(data, DataKeys.none(), node, dryRun, Progress.NONE));
+  private QuorumRecovery.Recovered recovered(boolean dryRun) throws IOException {
+    return QuorumRecovery.of(data, DataKeys.none(), node, dryRun, Progress.NONE)
+        .orElseThrow(AssertionError::new);
   }
 
   private String refused() throws IOException {
     String reason =
         assertInstanceOf(
-                QuorumRecovery.Result.Refused.class,
+                ToolResult.Refused.class,
                 QuorumRecovery.of(data, DataKeys.none(), node, false, Progress.NONE))
             .reason();
     assertEquals(List.of(), node.steps);
@@ -158,7 +163,7 @@ final class QuorumRecoveryTest {
     snapshot(4);
     snapshot(6);
     node.first = 5;
-    QuorumRecovery.Result.Recovered found = recovered(false);
+    QuorumRecovery.Recovered found = recovered(false);
     assertEquals(6, found.report().snapshotIndex());
     assertEquals(4, found.report().beyond());
     assertEquals(TERM, found.report().log().lastTerm());
@@ -184,7 +189,7 @@ final class QuorumRecoveryTest {
     node.identity = new OfflineMember.Identity("n1", "c2", true);
     node.first = 11;
     node.last = 10;
-    QuorumRecovery.Result.Recovered again = recovered(false);
+    QuorumRecovery.Recovered again = recovered(false);
     assertEquals(0, again.report().beyond());
     assertEquals(10, again.report().snapshotIndex());
     assertSeedAt(10);
@@ -193,7 +198,7 @@ final class QuorumRecoveryTest {
   @Test
   void dryRunChangesNothing() throws Exception {
     snapshot(6);
-    QuorumRecovery.Result.Recovered found = recovered(true);
+    QuorumRecovery.Recovered found = recovered(true);
     assertEquals(stateAt(10).view(), found.report().state());
     assertNull(found.kept());
     assertEquals(List.of(), node.steps);
@@ -212,7 +217,7 @@ final class QuorumRecoveryTest {
     assertNotNull(recovered(false).kept());
     assertSeedAt(10);
     node.identity = new OfflineMember.Identity("n1", "c1", false); // killed before the last step
-    QuorumRecovery.Result.Recovered again = recovered(false);
+    QuorumRecovery.Recovered again = recovered(false);
     assertEquals(0, again.report().beyond());
     assertEquals(stateAt(10).view().hash(), again.report().state().hash());
     assertSeedAt(10);
@@ -231,7 +236,7 @@ final class QuorumRecoveryTest {
     node.last = 5;
     assertTrue(refused().contains("entries 6 to 6 are neither"));
     node.last = 8;
-    QuorumRecovery.Result.Recovered found = recovered(false);
+    QuorumRecovery.Recovered found = recovered(false);
     assertEquals(4, found.report().snapshotIndex());
     assertEquals(1, found.report().notes().size());
     assertTrue(Files.exists(bad.resolveSibling(bad.getFileName() + ".bad")));
@@ -265,7 +270,8 @@ final class QuorumRecoveryTest {
     machine.apply(
         new LogEntry(TERM, 10, new CommandBatch(1, List.of(new Command.StandbyOp(command)))));
     try (StateImage image = machine.image()) {
-      var _ = snapshots().write(image, 5);
+      var _ =
+          snapshots().writeSeed(image, new SnapshotHeader(image.view(), 5), List.of(), () -> {});
     }
   }
 

@@ -13,6 +13,7 @@ import io.raftkv.adapters.storage.directory.Purpose;
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
 import io.raftkv.adapters.storage.offline.OfflineData;
 import io.raftkv.adapters.storage.offline.Progress;
+import io.raftkv.adapters.storage.offline.ToolResult;
 import io.raftkv.adapters.storage.wal.SampleLog;
 import io.raftkv.domain.hash.AppliedState;
 import java.io.ByteArrayInputStream;
@@ -62,12 +63,11 @@ final class RestorerTest {
     return new ByteArrayInputStream(bytes);
   }
 
-  private Restorer.Result restore(SimulatedDisk disk) throws IOException {
+  private ToolResult<Restorer.Result> restore(SimulatedDisk disk) throws IOException {
     return OfflineData.locked(
         disk.folder("wal"),
         disk.folder("snapshots"),
         Purpose.RESTORE,
-        Restorer.Result.Refused::new,
         locked -> Restorer.adopt(locked, "backup", source(snapshot), true));
   }
 
@@ -82,7 +82,7 @@ final class RestorerTest {
         String what = "seed " + seed + ", power off at operation " + operations;
         disk.failPowerAfter(operations);
         try {
-          ended = restore(disk) instanceof Restorer.Result.Restored;
+          ended = restore(disk) instanceof ToolResult.Done;
         } catch (IOException e) {
           assertTrue(disk.isOff(), what + ": " + e);
         }
@@ -111,12 +111,12 @@ final class RestorerTest {
     disk.replace("snapshots", left);
     disk.replace("wal", Map.of("LOCK", new byte[0]));
     switch (restore(disk)) {
-      case Restorer.Result.FromShards other -> throw new AssertionError(other);
-      case Restorer.Result.Restored restored -> {
+      case ToolResult.Done(Restorer.Result.FromShards other) -> throw new AssertionError(other);
+      case ToolResult.Done(Restorer.Result.Restored restored) -> {
         assertEquals(snapshot.length, restored.bytes(), what);
         assertEquals(1, disk.contents("snapshots").size(), what);
       }
-      case Restorer.Result.Refused(String reason) ->
+      case ToolResult.Refused(String reason) ->
           assertTrue(
               reason.endsWith("start the server with it, or restore into a new folder"), what);
     }
@@ -131,7 +131,8 @@ final class RestorerTest {
     assertThrows(IOException.class, () -> restore(disk));
     assertEquals(Map.of(), disk.contents("snapshots"));
     disk.capacity(Long.MAX_VALUE);
-    assertInstanceOf(Restorer.Result.Restored.class, restore(disk));
+    assertInstanceOf(
+        Restorer.Result.Restored.class, restore(disk).orElseThrow(AssertionError::new));
   }
 
   @Test
@@ -143,9 +144,9 @@ final class RestorerTest {
       flipped[offset] ^= 1;
       for (byte[] bad : List.of(flipped, Arrays.copyOf(snapshot, offset))) {
         Files.write(file, bad);
-        Restorer.Result.Refused refused =
+        ToolResult.Refused<?> refused =
             assertInstanceOf(
-                Restorer.Result.Refused.class,
+                ToolResult.Refused.class,
                 Restorer.of(file, target, DataKeys.none(), Progress.NONE),
                 "at " + offset);
         assertTrue(
@@ -156,7 +157,7 @@ final class RestorerTest {
     }
     Files.write(file, Arrays.copyOf(snapshot, snapshot.length + 1));
     assertInstanceOf(
-        Restorer.Result.Refused.class, Restorer.of(file, target, DataKeys.none(), Progress.NONE));
+        ToolResult.Refused.class, Restorer.of(file, target, DataKeys.none(), Progress.NONE));
     assertFalse(Files.exists(target));
     assertThrows(
         NoSuchFileException.class,
@@ -169,9 +170,9 @@ final class RestorerTest {
     Path target = folder.resolve("data");
     byte[] bad = snapshot.clone();
     bad[bad.length - 1] ^= 1;
-    Restorer.Result.Refused refused =
+    ToolResult.Refused<?> refused =
         assertInstanceOf(
-            Restorer.Result.Refused.class,
+            ToolResult.Refused.class,
             Restorer.of(
                 new ByteArrayInputStream(bad), "there", target, DataKeys.none(), Progress.NONE));
     assertTrue(refused.reason().startsWith("there is not a whole snapshot: at offset "));
@@ -182,11 +183,12 @@ final class RestorerTest {
         assertInstanceOf(
             Restorer.Result.Restored.class,
             Restorer.of(
-                new ByteArrayInputStream(snapshot),
-                "there",
-                target,
-                DataKeys.none(),
-                Progress.NONE));
+                    new ByteArrayInputStream(snapshot),
+                    "there",
+                    target,
+                    DataKeys.none(),
+                    Progress.NONE)
+                .orElseThrow(AssertionError::new));
     assertEquals(snapshot.length, Files.size(Path.of(restored.file())));
     assertEquals(SampleLog.NEWER, restored.summary().index());
     assertEquals(held.hash(), restored.summary().hash());
@@ -194,11 +196,12 @@ final class RestorerTest {
         assertInstanceOf(
             Restorer.Result.Restored.class,
             Restorer.onTrial(
-                new ByteArrayInputStream(snapshot),
-                "there",
-                folder.resolve("trial"),
-                DataKeys.none(),
-                Progress.NONE));
+                    new ByteArrayInputStream(snapshot),
+                    "there",
+                    folder.resolve("trial"),
+                    DataKeys.none(),
+                    Progress.NONE)
+                .orElseThrow(AssertionError::new));
     assertArrayEquals(snapshot, Files.readAllBytes(Path.of(onTrial.file())), "as it was");
   }
 
@@ -217,10 +220,9 @@ final class RestorerTest {
       Path path = target.resolve(occupant);
       Files.createDirectories(path.getParent());
       Files.createFile(path);
-      Restorer.Result.Refused refused =
+      ToolResult.Refused<?> refused =
           assertInstanceOf(
-              Restorer.Result.Refused.class,
-              Restorer.of(file, target, DataKeys.none(), Progress.NONE));
+              ToolResult.Refused.class, Restorer.of(file, target, DataKeys.none(), Progress.NONE));
       String first =
           occupant.startsWith("wal/") || occupant.startsWith("snap")
               ? occupant
@@ -248,12 +250,12 @@ final class RestorerTest {
     Path unfinished = target.resolve("snapshots/snapshot-adopted.rkv.tmp");
     Files.write(unfinished, Arrays.copyOf(snapshot, 100));
     assertInstanceOf(
-        Restorer.Result.Restored.class, Restorer.of(file, target, DataKeys.none(), Progress.NONE));
+        Restorer.Result.Restored.class,
+        Restorer.of(file, target, DataKeys.none(), Progress.NONE).orElseThrow(AssertionError::new));
     assertFalse(Files.exists(unfinished));
-    Restorer.Result.Refused again =
+    ToolResult.Refused<?> again =
         assertInstanceOf(
-            Restorer.Result.Refused.class,
-            Restorer.of(file, target, DataKeys.none(), Progress.NONE));
+            ToolResult.Refused.class, Restorer.of(file, target, DataKeys.none(), Progress.NONE));
     assertTrue(again.reason().contains("holds a snapshot already"), again.reason());
   }
 
@@ -262,8 +264,7 @@ final class RestorerTest {
     SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(1));
     try (Closeable lock = disk.folder("wal").tryLock("LOCK")) {
       assertNotNull(lock);
-      Restorer.Result.Refused refused =
-          assertInstanceOf(Restorer.Result.Refused.class, restore(disk));
+      ToolResult.Refused<?> refused = assertInstanceOf(ToolResult.Refused.class, restore(disk));
       assertTrue(refused.reason().startsWith("data is in use by "), refused.reason());
     }
   }
@@ -275,7 +276,8 @@ final class RestorerTest {
     Files.createDirectory(folder.resolve("data/restoring"));
     assertInstanceOf(
         Restorer.Result.Restored.class,
-        Restorer.of(file, folder.resolve("data"), DataKeys.none(), Progress.NONE));
+        Restorer.of(file, folder.resolve("data"), DataKeys.none(), Progress.NONE)
+            .orElseThrow(AssertionError::new));
     assertFalse(Files.exists(shard));
   }
 }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.member.InitialMembersFile;
 import io.raftkv.adapters.storage.offline.Progress;
+import io.raftkv.adapters.storage.offline.ToolResult;
 import io.raftkv.adapters.storage.snapshot.SnapshotReader;
 import io.raftkv.application.port.log.OfflineMember;
 import io.raftkv.domain.command.Command;
@@ -165,7 +166,7 @@ final class ShardToolsTest {
     }
   }
 
-  private Restorer.Result restore(Path file, String data, @Nullable NewCluster cluster)
+  private ToolResult<Restorer.Result> restore(Path file, String data, @Nullable NewCluster cluster)
       throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       return ShardRestorer.of(
@@ -186,7 +187,7 @@ final class ShardToolsTest {
         recovery.gaps());
     assertTrue(
         assertInstanceOf(
-                QuorumRecovery.Result.Refused.class,
+                ToolResult.Refused.class,
                 QuorumRecovery.of(old(), DataKeys.none(), new Logged(first), false, Progress.NONE))
             .reason()
             .contains("--to-backup"));
@@ -273,10 +274,10 @@ final class ShardToolsTest {
     assertEquals(List.of("m2"), keys(snapshot("x/shards/1")));
     assertTrue(load(snapshot("x/shards/1")).leases().all().getFirst().isCopy());
     assertEquals(Map.of("x", "x:1"), InitialMembersFile.of(folder.resolve("x/shards/1")));
-    assertInstanceOf(Restorer.Result.Refused.class, restore(backup, "x", null));
+    assertInstanceOf(ToolResult.Refused.class, restore(backup, "x", null));
     assertTrue(StoredShards.isPartial(snapshot("x/shards/1"), DataKeys.none()));
     assertEquals(
-        new Restorer.Result.Refused(ShardRestorer.partial("backup")),
+        new ToolResult.Refused<>(ShardRestorer.partial("backup")),
         restore(snapshot("x"), "part", null));
   }
 
@@ -284,8 +285,7 @@ final class ShardToolsTest {
   void aDamagedBackupLeavesNoData() throws Exception {
     Path backup = backup(first, shard);
     Files.write(backup, new byte[1], StandardOpenOption.APPEND);
-    assertInstanceOf(
-        Restorer.Result.Refused.class, restore(backup, "x", new NewCluster("x", NODES, 2)));
+    assertInstanceOf(ToolResult.Refused.class, restore(backup, "x", new NewCluster("x", NODES, 2)));
     assertNull(Restorer.rejectionReason(folder.resolve("x")));
   }
 }

@@ -12,6 +12,7 @@ import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.member.MemberSnapshots;
 import io.raftkv.adapters.storage.offline.OfflineData;
 import io.raftkv.adapters.storage.offline.Progress;
+import io.raftkv.adapters.storage.offline.ToolResult;
 import io.raftkv.adapters.storage.value.GroupValues;
 import io.raftkv.adapters.storage.wal.WalObserver;
 import io.raftkv.application.port.log.LogPrefix;
@@ -44,17 +45,17 @@ final class StandaloneToClusterTest {
     return folder.resolve("data");
   }
 
-  private StandaloneToCluster.Result migrate() throws IOException {
+  private ToolResult<StandaloneToCluster.Ready> migrate() throws IOException {
     return StandaloneToCluster.of(data(), DataKeys.none(), Progress.NONE);
   }
 
-  private StandaloneToCluster.Result.Ready migrated() throws IOException {
-    return assertInstanceOf(StandaloneToCluster.Result.Ready.class, migrate());
+  private StandaloneToCluster.Ready migrated() throws IOException {
+    return migrate().orElseThrow(AssertionError::new);
   }
 
   private String refused() throws IOException {
     Map<String, Long> before = files();
-    String reason = assertInstanceOf(StandaloneToCluster.Result.Refused.class, migrate()).reason();
+    String reason = assertInstanceOf(ToolResult.Refused.class, migrate()).reason();
     assertEquals(before, files());
     return reason;
   }
@@ -75,7 +76,8 @@ final class StandaloneToClusterTest {
   private SnapshotStore.Opened opened() throws IOException {
     StateMachine machine = new StateMachine(new Retention(0, 0), ChangeListener.NONE);
     MemberSnapshots snapshots =
-        new MemberSnapshots(data(), DataKeys.none(), GroupValues.off(), 1_000, WalObserver.NONE);
+        new MemberSnapshots(
+            data(), DataKeys.none(), GroupValues.off(), 1_000, () -> 1, WalObserver.NONE);
     SnapshotStore.Opened opened =
         snapshots.open(ReplicatedState.of(machine), LogPrefix.NONE, oldest -> {});
     snapshots.close();
@@ -89,7 +91,7 @@ final class StandaloneToClusterTest {
         assertInstanceOf(SnapshotStore.Opened.Refused.class, opened())
             .reason()
             .contains("raftkv migrate " + data()));
-    StandaloneToCluster.Result.Ready ready = migrated();
+    StandaloneToCluster.Ready ready = migrated();
     assertEquals(state, ready.state());
     assertEquals(1, state.storeId(), "the store keeps its identity");
     assertEquals(12, ready.replayed());
@@ -108,8 +110,8 @@ final class StandaloneToClusterTest {
   @Test
   void repeatedMigrationChangesNothing() throws IOException {
     AppliedState state = OfflineData.fill(data(), 5, 0);
-    StandaloneToCluster.Result.Ready first = migrated();
-    StandaloneToCluster.Result.Ready again = migrated();
+    StandaloneToCluster.Ready first = migrated();
+    StandaloneToCluster.Ready again = migrated();
     assertEquals(state, again.state());
     assertEquals(first.snapshot(), again.snapshot());
     assertNull(again.logAside());
@@ -118,13 +120,13 @@ final class StandaloneToClusterTest {
   @Test
   void interruptedMigrationCanBeRepeated() throws IOException {
     AppliedState state = OfflineData.fill(data(), 5, 0);
-    StandaloneToCluster.Result.Ready first = migrated();
+    StandaloneToCluster.Ready first = migrated();
     // After an interruption before the last step, both the snapshot and the log are there.
     Files.move(Path.of(nonNull(first.logAside())), data().resolve("wal"));
     Files.writeString(
         data().resolve("snapshots/snapshot-00000000000000000009.rkv.tmp"), "half of one");
     assertEquals(state, OfflineData.start(data())); // a standalone server still starts
-    StandaloneToCluster.Result.Ready again = migrated();
+    StandaloneToCluster.Ready again = migrated();
     assertEquals(state, again.state());
     assertNotNull(again.logAside());
     assertEquals(new SnapshotStore.Opened.Loaded(state), opened());
@@ -148,11 +150,11 @@ final class StandaloneToClusterTest {
     Path restored = folder.resolve("restored");
     assertInstanceOf(
         Restorer.Result.Restored.class,
-        Restorer.of(snapshot, restored, DataKeys.none(), Progress.NONE));
-    StandaloneToCluster.Result.Ready ready =
-        assertInstanceOf(
-            StandaloneToCluster.Result.Ready.class,
-            StandaloneToCluster.of(restored, DataKeys.none(), Progress.NONE));
+        Restorer.of(snapshot, restored, DataKeys.none(), Progress.NONE)
+            .orElseThrow(AssertionError::new));
+    StandaloneToCluster.Ready ready =
+        StandaloneToCluster.of(restored, DataKeys.none(), Progress.NONE)
+            .orElseThrow(AssertionError::new);
     assertEquals(state.asRestored(), ready.state());
     assertNull(ready.logAside());
   }

@@ -141,19 +141,14 @@ public final class DrillCommand implements Callable<Integer> {
             serve(backup.name(), restored, expected);
           };
       Restorer.Result result =
-          ShardRestorer.isFor(contents)
-              ? ShardRestorer.onTrial(contents, name, folder, keys, trial, progress)
-              : Restorer.onTrial(contents, name, data, keys, progress);
-      summary =
-          switch (result) {
-            case Restorer.Result.Restored restored -> {
-              trial.run(data, restored.summary());
-              yield restored.summary();
-            }
-            case Restorer.Result.FromShards tried -> tried.summary();
-            case Restorer.Result.Refused(String reason) ->
-                throw new ToolException(ToolException.FAILED, reason);
-          };
+          (ShardRestorer.isFor(contents)
+                  ? ShardRestorer.onTrial(contents, name, folder, keys, trial, progress)
+                  : Restorer.onTrial(contents, name, data, keys, progress))
+              .orElseThrow(ToolException::failed);
+      summary = result.summary();
+      if (result instanceof Restorer.Result.Restored) {
+        trial.run(data, summary);
+      }
       taken = backup.takenAt(summary.createdAtMillis());
     }
 

@@ -4,6 +4,7 @@ import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.keyring.StoredKeys;
 import io.raftkv.adapters.storage.offline.IoErrors;
 import io.raftkv.adapters.storage.offline.SnapshotSummary;
+import io.raftkv.adapters.storage.offline.ToolResult;
 import io.raftkv.adapters.storage.offline.inspect.SnapshotContents;
 import io.raftkv.adapters.storage.offline.restore.NewCluster;
 import io.raftkv.adapters.storage.offline.restore.Restorer;
@@ -186,13 +187,6 @@ public final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  /** Prints what the nodes of a cluster must have in common. */
-  private void printMoment(Backup backup, SnapshotSummary summary) {
-    if (moment.isGiven()) {
-      tools.print(List.of("This is " + backup.name() + ", state hash " + summary.hash().hex()));
-    }
-  }
-
   private void verifyAndPrint(Backup backup) throws IOException {
     SnapshotContents contents;
     try (TerminalProgress progress = tools.progress("Verifying")) {
@@ -225,7 +219,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
   private void restore(Backup backup, Path folder, DataKeys keys, @Nullable NewCluster cluster)
       throws IOException {
-    Restorer.Result result;
+    ToolResult<Restorer.Result> result;
     try (TerminalProgress progress = tools.progress("Restoring")) {
       BufferedInputStream contents = new BufferedInputStream(backup.contents());
       boolean hasShards = ShardRestorer.isFor(contents);
@@ -239,32 +233,29 @@ public final class RestoreCommand implements Callable<Integer> {
                 : Restorer.of(contents, backup.name(), folder, keys, progress);
       }
     }
-    switch (result) {
-      case Restorer.Result.Refused(String reason) -> throw ToolException.failed(reason);
-      case Restorer.Result.FromShards restored -> {
-        printMoment(backup, restored.summary());
-        tools.print(lines(restored, folder, cluster));
-        tools.print(RevivedApiKeys.lines(restored.authState()));
-      }
-      case Restorer.Result.Restored restored -> {
-        SnapshotSummary summary = restored.summary();
-        printMoment(backup, summary);
-        tools.print(
-            List.of(
-                "Restored "
-                    + ReportText.count(summary.keys(), "key")
-                    + " at revision "
-                    + summary.revision()
-                    + " (entry "
-                    + summary.index()
-                    + ") as "
-                    + restored.file()
-                    + ", "
-                    + ReportText.count(restored.bytes(), "byte"),
-                "Start the server with --storage.data-dir=" + folder));
-        tools.print(RevivedApiKeys.lines(restored.authState()));
-      }
+    Restorer.Result done = result.orElseThrow(ToolException::failed);
+    SnapshotSummary summary = done.summary();
+    if (moment.isGiven()) { // the nodes of a cluster must have this in common
+      tools.print(List.of("This is " + backup.name() + ", state hash " + summary.hash().hex()));
     }
+    tools.print(
+        switch (done) {
+          case Restorer.Result.FromShards restored -> lines(restored, folder, cluster);
+          case Restorer.Result.Restored restored ->
+              List.of(
+                  "Restored "
+                      + ReportText.count(summary.keys(), "key")
+                      + " at revision "
+                      + summary.revision()
+                      + " (entry "
+                      + summary.index()
+                      + ") as "
+                      + restored.file()
+                      + ", "
+                      + ReportText.count(restored.bytes(), "byte"),
+                  "Start the server with --storage.data-dir=" + folder);
+        });
+    tools.print(RevivedApiKeys.lines(done.authState()));
   }
 
   private static List<String> lines(

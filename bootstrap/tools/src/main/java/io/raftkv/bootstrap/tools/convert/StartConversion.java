@@ -20,6 +20,8 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The conversion of etcd's files at a start of {@code bin/etcd}. It only reads them. */
@@ -39,12 +41,12 @@ public final class StartConversion {
   }
 
   /**
-   * Replaces the node's disposable data, once all checks have passed. Returns lines for the log.
+   * Replaces the node's disposable data, once all checks have passed. Returns the node's address.
    *
    * @param masters null for a folder without encryption
    * @throws ToolException if the conversion is refused
    */
-  public List<String> run(OfflineMember member, @Nullable MasterKeys masters)
+  public String run(OfflineMember member, @Nullable MasterKeys masters, Consumer<String> report)
       throws IOException, UnreadableBytesException {
     EtcdFiles source = folder.etcd();
     String advice =
@@ -70,7 +72,8 @@ public final class StartConversion {
           members,
           EtcdMember.idsOf(database),
           forcesNewCluster ? EtcdPeers.NONE : etcd.membership().peers());
-      return state.summary();
+      state.summary().forEach(report);
+      return Objects.requireNonNull(members.get(configuration.value(Settings.NODE_ID)));
     } catch (DamagedFileException | InvalidProtocolBufferException e) {
       throw refused(e.getMessage() + "; restore a snapshot with etcdutl, or " + advice);
     } catch (IllegalArgumentException e) {

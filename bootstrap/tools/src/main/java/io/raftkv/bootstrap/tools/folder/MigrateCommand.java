@@ -53,11 +53,12 @@ public final class MigrateCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    StandaloneToCluster.Result result;
+    StandaloneToCluster.Ready ready;
     try (TerminalProgress progress = tools.progress("Migrating")) {
-      result =
+      ready =
           StandaloneToCluster.of(
-              MemberFolder.dataIn(dataDir), key.ofFolder(dataDir).keys(), progress);
+                  MemberFolder.dataIn(dataDir), key.ofFolder(dataDir).keys(), progress)
+              .orElseThrow(ToolException::failed);
     } catch (IOException e) {
       throw ToolException.unfinished(
           dataDir + " was not migrated",
@@ -65,13 +66,8 @@ public final class MigrateCommand implements Callable<Integer> {
           "migrate again. Until migrate has succeeded, a standalone"
               + " server can still start with the folder");
     }
-    return switch (result) {
-      case StandaloneToCluster.Result.Refused(String reason) -> throw ToolException.failed(reason);
-      case StandaloneToCluster.Result.Ready ready -> {
-        tools.print(text(ready.state(), ready.snapshot(), ready.logAside()));
-        yield 0;
-      }
-    };
+    tools.print(text(ready.state(), ready.snapshot(), ready.logAside()));
+    return 0;
   }
 
   private List<String> text(AppliedState state, String snapshot, @Nullable String logAside) {

@@ -27,7 +27,7 @@ public record NodeFolders(long shard, Path data, Path raft, DataKeys keys) {
    *
    * @param raft null for the server's default
    */
-  static NodeFolders of(Path folder, @Nullable Path raft, DataKeys keys) {
+  public static NodeFolders of(Path folder, @Nullable Path raft, DataKeys keys) {
     return new NodeFolders(
         0, MemberFolder.dataIn(folder), raft == null ? MemberFolder.raftIn(folder) : raft, keys);
   }

@@ -107,7 +107,7 @@ public final class RecoverCommand implements Callable<Integer> {
     if (dataDirs.size() > 1 || acceptsMissing) {
       throw usage("several folders and --accept-missing go with --to-backup");
     }
-    QuorumRecovery.Result.Recovered recovered = recover(node(0));
+    QuorumRecovery.Recovered recovered = recover(node(0));
     QuorumRecovery.Kept kept = recovered.kept();
     List<String> lines = new ArrayList<>(found(recovered.report()));
     lines.addAll(kept == null ? List.of("Nothing was changed") : next(kept));
@@ -171,13 +171,10 @@ public final class RecoverCommand implements Callable<Integer> {
     tools.print(lines.stream().map(Quoted::line).toList());
   }
 
-  private QuorumRecovery.Result.Recovered recover(NodeFolders group) {
+  private QuorumRecovery.Recovered recover(NodeFolders group) {
     try (TerminalProgress progress = tools.progress("Recovering")) {
-      return switch (QuorumRecovery.of(
-          group.data(), group.keys(), group.member(), dryRun, progress)) {
-        case QuorumRecovery.Result.Refused(String reason) -> throw ToolException.failed(reason);
-        case QuorumRecovery.Result.Recovered recovered -> recovered;
-      };
+      return QuorumRecovery.of(group.data(), group.keys(), group.member(), dryRun, progress)
+          .orElseThrow(ToolException::failed);
     } catch (IOException e) {
       throw ToolException.unfinished(group.data() + " was not recovered", e, "recover again");
     }

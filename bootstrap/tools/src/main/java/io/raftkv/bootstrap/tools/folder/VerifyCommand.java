@@ -4,6 +4,7 @@ import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.adapters.storage.keyring.StoredKeys;
 import io.raftkv.adapters.storage.member.InitialMembersFile;
 import io.raftkv.adapters.storage.offline.IoErrors;
+import io.raftkv.adapters.storage.offline.ToolResult;
 import io.raftkv.adapters.storage.offline.inspect.FolderReport;
 import io.raftkv.adapters.storage.offline.inspect.MemberReport;
 import io.raftkv.adapters.storage.offline.inspect.MemberVerifier;
@@ -97,26 +98,26 @@ public final class VerifyCommand implements Callable<Integer> {
 
   /** Verifies and prints one group, and returns the error if it has one. */
   private List<ToolException> verify(NodeFolders group) throws IOException {
-    MemberVerifier.Result result;
+    if (!DataDirectory.read(group.data()).has(DataDirectory.MEMBER)) {
+      // A shard without a member was just restored, or has never been used.
+      if (group.shard() == 0 || !InitialMembersFile.of(group.data()).isEmpty()) {
+        alone(group);
+      } else if (group.member().hasLostMembership()) {
+        String damage =
+            group.data()
+                + " is damaged: member.properties is missing; a started node gets this shard from the others";
+        tools.print(group.title(List.of(Quoted.line(damage))));
+        return List.of(ToolException.failed(damage));
+      }
+      return List.of();
+    }
+    ToolResult<MemberReport> result;
     try (TerminalProgress progress = tools.progress("Verifying")) {
       result = MemberVerifier.of(group.data(), group.keys(), group.member(), progress);
     }
     return switch (result) {
-      case MemberVerifier.Result.NoMember _ -> {
-        // A shard without a member was just restored, or has never been used.
-        if (group.shard() == 0 || !InitialMembersFile.of(group.data()).isEmpty()) {
-          alone(group);
-        } else if (group.member().hasLostMembership()) {
-          String damage =
-              group.data()
-                  + " is damaged: member.properties is missing; a started node gets this shard from the others";
-          tools.print(group.title(List.of(Quoted.line(damage))));
-          yield List.of(ToolException.failed(damage));
-        }
-        yield List.of();
-      }
-      case MemberVerifier.Result.Unusable(String reason) -> List.of(ToolException.failed(reason));
-      case MemberVerifier.Result.Verified(MemberReport report) -> {
+      case ToolResult.Refused<MemberReport>(String reason) -> List.of(ToolException.failed(reason));
+      case ToolResult.Done<MemberReport>(MemberReport report) -> {
         if (group.shard() == 0 && report.damage().isEmpty()) {
           tools.print(absentShards(group, report.identity().nodeId()));
         }
@@ -157,23 +158,18 @@ public final class VerifyCommand implements Callable<Integer> {
   }
 
   private void alone(NodeFolders group) throws IOException {
-    Verifier.Result result;
+    FolderReport report;
     try (TerminalProgress progress = tools.progress("Verifying")) {
-      result = Verifier.of(group.data(), group.keys(), progress);
+      report = Verifier.of(group.data(), group.keys(), progress).orElseThrow(ToolException::failed);
     }
-    switch (result) {
-      case Verifier.Result.Unusable(String reason) -> throw ToolException.failed(reason);
-      case Verifier.Result.Verified(FolderReport report) -> {
-        tools.print(group.title(ReportText.of(report)));
-        if (!report.isSound()) {
-          throw damage(
-              dataDir,
-              report.damage(),
-              report.start() instanceof FolderReport.Start.Proceeds
-                  ? "; a server would still start with it: start one, and take a backup"
-                  : "; a server would not start with it: restore a backup into a new folder");
-        }
-      }
+    tools.print(group.title(ReportText.of(report)));
+    if (!report.isSound()) {
+      throw damage(
+          dataDir,
+          report.damage(),
+          report.start() instanceof FolderReport.Start.Proceeds
+              ? "; a server would still start with it: start one, and take a backup"
+              : "; a server would not start with it: restore a backup into a new folder");
     }
   }
 }

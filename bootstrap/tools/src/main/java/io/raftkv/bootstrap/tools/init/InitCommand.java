@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.tools.init;
 
+import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.bootstrap.tools.context.ToolContext;
 import io.raftkv.bootstrap.tools.context.ToolException;
 import io.raftkv.bootstrap.tools.text.Quoted;
@@ -151,7 +152,8 @@ public final class InitCommand implements Callable<Integer> {
               + all
               + "; give --add to add nodes, or a new folder for another cluster");
     }
-    for (Path node : PrivateFolder.list(folder.resolve("nodes"))) {
+    for (String name : DataDirectory.namesIn(folder.resolve("nodes"))) {
+      Path node = folder.resolve("nodes").resolve(name);
       if (Files.isDirectory(node)) {
         all.add(NodeSpec.parse(Files.readString(node.resolve(ClusterSecrets.NODE_FILE)).strip()));
       }

@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.tools.init;
 
+import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.offline.restore.WorkFolder;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * A writer of files that only their owner can read. Each new file or folder appears as a whole,
@@ -42,17 +42,7 @@ final class PrivateFolder implements AutoCloseable {
 
   /** Returns whether the folder is missing, or holds nothing but what a killed writer has left. */
   static boolean isUnused(Path folder) throws IOException {
-    return List.of(folder.resolve(LOCK), folder.resolve(UNFINISHED)).containsAll(list(folder));
-  }
-
-  /** Returns the entries of a folder in order; none if it is missing. */
-  static List<Path> list(Path folder) throws IOException {
-    if (Files.notExists(folder)) {
-      return List.of();
-    }
-    try (Stream<Path> entries = Files.list(folder)) {
-      return entries.sorted().toList();
-    }
+    return List.of(LOCK, UNFINISHED, UNFINISHED + "/").containsAll(DataDirectory.namesIn(folder));
   }
 
   void addFile(Path target, String text) throws IOException {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @EnabledOnOs({OS.LINUX, OS.MAC})
-final class PrivateFolderTest {
+final class DurableFilesTest {
   @TempDir Path path;
 
   private static String permissions(Path folder) throws IOException {
