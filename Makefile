@@ -19,6 +19,8 @@ FAULTS ?=
 STEPS ?=
 MISTAKES ?=
 PARALLEL ?= 2
+# The most pairs of files in each of the two parts of test-damage. All pairs take about three hours.
+PAIRS ?= 1000000
 CHAOS = ChaosIT
 SEEDED = $(MVN) -q test -am -Draftkv.quiet=false -Dsurefire.failIfNoSpecifiedTests=false -Djunit.jupiter.execution.timeout.default=24h
 
@@ -55,8 +57,11 @@ simulate:           ## draw new seeds for both simulations and the fuzzers: MINU
 	$(SEEDED) -pl architecture-tests/simulation,architecture-tests/system -Dtest=ClusterSimulationTest,RaftSimulationTest \
 	  -Dslow.jit=-XX:+TieredCompilation -Draftkv.seconds=$$((60 * $(MINUTES)))
 	$(SEEDED) -pl adapters-grpc/etcd,adapters-raft,bootstrap/kvcli -Dtest='*FuzzTest' -Draftkv.seconds=$$((($(MINUTES) + 3) / 4))
-test-damage:        ## damage each file of a member, and each pair of its files, in five ways: SEED=n
-	$(SEEDED) -pl architecture-tests/system -Dtest=DamagedFilesTest -Draftkv.pairs=1000000 $(if $(SEED),-Draftkv.seed=$(SEED))
+test-damage:        ## damage each file of a member, and each pair of its files, in five ways: SEED=n PAIRS=n
+	$(SEEDED) -pl architecture-tests/system -Dtest=DamagedFilesTest -Draftkv.pairs=$(PAIRS) $(if $(SEED),-Draftkv.seed=$(SEED))
+	$(MVN) -q verify -pl architecture-tests/system -am -Dtest=none -Dit.test=DamagedMarkersIT -Draftkv.cold \
+	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
+	  -Draftkv.pairs=$(PAIRS) $(if $(SEED),-Draftkv.seed=$(SEED))
 test-chaos:         ## inject random faults into a cluster and check all responses: SECONDS=600 SEED=n
 	$(MVN) -q verify -pl architecture-tests/system -am -Dtest=none -Dit.test=$(CHAOS) \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
