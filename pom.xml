@@ -458,7 +458,7 @@
           </execution>
           <!--
             Reading all classes of all libraries takes time. So mvn verify checks only the operator's tests and
-            architecture-tests, which has all libraries of the server. Other modules are checked with their slow tests.
+            architecture-tests, which has all libraries of the server. A slice of the slow tests checks the others.
           -->
           <execution>
             <id>dependencies</id>
