@@ -164,6 +164,9 @@ final class AccessSwitchIT {
   @Test
   void theSwitchHoldsAfterARestartWithoutAQuorum() throws IOException {
     ClusterNode node = cluster.nodes().getFirst();
+    // Only the log is to have the switch. The other test's backups may leave a snapshot with it.
+    var _ = done(node.client().get("/keys"));
+    var _ = done(node.client().post("/admin/snapshot", ""));
     var _ = done(etcd(node, "auth/enable", "{}"));
     String token =
         done(etcd(node, "auth/authenticate", "{\"name\":\"root\",\"password\":\"r\"}"))
