@@ -1,5 +1,6 @@
 package io.raftkv.adapters.storage.recovery;
 
+import io.raftkv.adapters.storage.cipher.DamagedFileException;
 import io.raftkv.adapters.storage.segment.SegmentFile;
 import io.raftkv.adapters.storage.segment.SegmentReader;
 import io.raftkv.adapters.storage.snapshot.MalformedSnapshotException;
@@ -43,7 +44,7 @@ public interface RecoveryTarget {
       String damage;
       try {
         return load(snapshots, stored);
-      } catch (MalformedSnapshotException e) {
+      } catch (MalformedSnapshotException | DamagedFileException e) {
         damage = " is corrupt " + e.getMessage();
       } catch (IOException e) {
         if (e.getClass() != IOException.class && !e.toString().contains("Input/output error")) {

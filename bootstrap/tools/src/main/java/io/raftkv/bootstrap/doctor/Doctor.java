@@ -1,13 +1,17 @@
 package io.raftkv.bootstrap.doctor;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.adapters.storage.directory.Plan;
 import io.raftkv.adapters.storage.directory.Purpose;
 import io.raftkv.adapters.storage.offline.IoErrors;
+import io.raftkv.application.port.NewerFormatException;
 import io.raftkv.bootstrap.config.BackupSettings;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.TlsSettings;
+import io.raftkv.bootstrap.tools.folder.NodeFolders;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,11 +67,16 @@ public final class Doctor {
     if (inCluster && plan instanceof Plan.Proceed) {
       plan = Plan.of(found, Purpose.OPEN_REPLICA);
     }
-    return plan instanceof Plan.Refused no
-        ? List.of(
-            Finding.fail(
-                Settings.DATA_DIR.name(), no.reason(), "no server starts until that is repaired"))
-        : List.of();
+    String reason = plan.rejectionReason();
+    try {
+      var _ = NodeFolders.of(found.path(), null, DataKeys.none()).member().identity();
+    } catch (IOException | NewerFormatException e) {
+      reason = reason == null ? e.getMessage() : reason;
+    }
+    String advice = "no server starts until that is repaired";
+    return reason == null
+        ? List.of()
+        : List.of(Finding.fail(Settings.DATA_DIR.name(), reason, advice));
   }
 
   /** Returns the folders whose disks must be fast, by the names of their settings. */

@@ -110,6 +110,15 @@ final class BackupToolsTest {
   }
 
   @Test
+  void theReportOnADamagedMarkerDoesNotEndWithSound() throws IOException {
+    Files.writeString(folder.resolve("data/security-settings"), "#crc32c 1\n");
+    Ended ended = Ended.of(new byte[0], "verify", "--data-dir=" + folder.resolve("data"));
+    assertEquals(1, ended.code(), ended.err());
+    assertTrue(
+        ended.out().lines().toList().getLast().contains("would refuse to start"), ended.out());
+  }
+
+  @Test
   void theNewestBackupIsVerifiedAndRestored() {
     Path target = folder.resolve("restored");
     String output =

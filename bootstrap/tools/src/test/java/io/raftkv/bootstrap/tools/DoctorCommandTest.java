@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.tools;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.testkit.LoopbackPort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -51,6 +52,14 @@ final class DoctorCommandTest {
     assertTrue(
         ended.out().matches("(?s).*\nfail  storage.data_dir: [^\n]* belongs to a node.*"),
         ended.out());
+    ended =
+        doctor(
+            0,
+            "--raft.enabled",
+            "--raft.bootstrap",
+            "--raft.node-id=n1",
+            "--raft.raft-addr=127.0.0.1:" + LoopbackPort.next());
+    assertTrue(ended.out().contains("member.properties is damaged"), ended.out());
   }
 
   @Test

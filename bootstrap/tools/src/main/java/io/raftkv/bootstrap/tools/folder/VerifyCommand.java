@@ -80,15 +80,16 @@ public final class VerifyCommand implements Callable<Integer> {
     }
     NodeFolders first = NodeFolders.of(dataDir, raftDir, stored.keys());
     List<ToolException> errors = new ArrayList<>(verify(first));
-    String damage = DataDirectory.read(first.data(), first.raft(), IoErrors::describe).damage();
-    if (damage != null) {
-      errors.add(ToolException.failed(damage));
-    }
     for (String error : stored.defects()) {
       errors.add(ToolException.failed(error + "; a start writes it again from the other file"));
     }
     for (NodeFolders shard : first.shards()) {
       errors.addAll(verify(shard));
+    }
+    String damage = DataDirectory.read(first.data(), first.raft(), IoErrors::describe).damage();
+    if (damage != null) {
+      tools.print(List.of(Quoted.line("but a server would refuse to start: " + damage)));
+      errors.add(ToolException.failed(damage));
     }
     if (!errors.isEmpty()) {
       throw errors.getFirst();
