@@ -32,10 +32,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Tests a cluster's scheduled backups to S3-compatible storage, and restores one as a new cluster.
  */
+@ResourceLock("LocalS3") // its servers in one JVM share a static table of services
 final class BackupIT {
   static final String PUBLIC = "age1s7n9685dwqnc39e2u9r807rw0tvern8sanxmpxd8njtwvzxag3jsvza7cy";
   static final String SECRET =

@@ -16,8 +16,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Runs the recipes of the manual that save, restore, repair, encrypt and move data. */
+@ResourceLock("LocalS3") // its servers in one JVM share a static table of services
 final class DataRecipesIT {
   @TempDir private Path folder;
   private RecipeSite site;
