@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.kv.RangeDeletion;
+import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.api.watch.ResumeToken;
 import io.raftkv.application.api.watch.WatchSignal;
 import io.raftkv.application.shard.routing.LeaseCopies;
@@ -45,6 +46,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -106,6 +108,15 @@ final class ShardWatchesTest extends ShardsTestCase {
     assertInstanceOf(WriteReply.Applied.class, put(store(), key, value));
   }
 
+  /**
+   * Lets the node catch up first: one that knows no shard yet takes the revision for a future one.
+   */
+  private WatchSignal.@Nullable Ended endOfWatchFrom(long revision) {
+    assertNull(
+        remote.first().readGate().whenReadable(ReadConsistency.LINEARIZABLE).join().refusal());
+    return new ShardWatcher(KeyRange.ALL).open(remote, revision, false, null).ended;
+  }
+
   private static List<String> sorted(List<String> texts) {
     return texts.stream().sorted().toList();
   }
@@ -135,9 +146,7 @@ final class ShardWatchesTest extends ShardsTestCase {
     assertNotNull(watcher.token);
     write("o", "1");
     long plain = state(first).view().revision();
-    assertEquals(
-        WatchSignal.Compacted.OVER_SHARDS,
-        new ShardWatcher(KeyRange.ALL).open(remote, plain + 1, false, null).ended);
+    assertEquals(WatchSignal.Compacted.OVER_SHARDS, endOfWatchFrom(plain + 1));
     long second = split(range("n", "p"));
     write("o", "2");
     merge(second, first);
@@ -148,9 +157,7 @@ final class ShardWatchesTest extends ShardsTestCase {
 
     assertEquals(List.of("o=1", "o=2", "o=3", "o=4"), watcher.resume(remote).await(4));
     assertNull(watcher.token);
-    assertEquals(
-        new WatchSignal.Compacted(plain + 1, merged + 1),
-        new ShardWatcher(KeyRange.ALL).open(remote, plain + 1, false, null).ended);
+    assertEquals(new WatchSignal.Compacted(plain + 1, merged + 1), endOfWatchFrom(plain + 1));
   }
 
   @Test
