@@ -61,7 +61,7 @@ public final class Doctor {
     checks.add(new AlarmsCheck(runningNodes));
   }
 
-  /** Returns a failure if the server would refuse the data folder. */
+  /** Returns a failure if the markers or the identity would stop a server. Reads no log. */
   private static List<Finding> refusals(DataDirectory found, boolean inCluster) {
     Plan plan = Plan.of(found, inCluster ? Purpose.SERVE_IN_CLUSTER : Purpose.SERVE_ALONE);
     if (inCluster && plan instanceof Plan.Proceed) {

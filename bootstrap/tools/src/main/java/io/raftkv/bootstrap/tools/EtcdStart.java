@@ -158,19 +158,16 @@ public final class EtcdStart {
 
   /** Ends the start, once the node serves. From then on, files of etcd lack writes. */
   public void served() {
+    String failure =
+        "etcd could still be started with " + folder.root() + ", and would lose writes";
     try {
       if (usesMemberFolder) {
         folder.lockOutEtcd();
       }
+      failure = "the next start will not know that this node has served";
       new Conversion(data()).markServed(asEtcd && !usesMemberFolder);
     } catch (IOException e) { // a node with a full disk must still serve
-      log.accept(
-          usesMemberFolder
-              ? "etcd could still be started with "
-                  + folder.root()
-                  + ", and would lose writes: "
-                  + IoErrors.describe(e)
-              : "the next start will not know that this node has served: " + IoErrors.describe(e));
+      log.accept(failure + ": " + IoErrors.describe(e));
     }
   }
 
