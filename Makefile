@@ -40,9 +40,9 @@ run:                ## build and start a server on port 8080
 	$(MVN) -q -Prun
 test:               ## run the linters and the quick unit tests
 	$(MVN) test
-lint:               ## run only the linters, on all sources
+lint:               ## run only the linters, on all sources, or on SOURCES=main or SOURCES=tests
 	$(MVN) -q test -pl architecture-tests -am -Dtest=LintTest -Dsurefire.failIfNoSpecifiedTests=false \
-	  -Draftkv.lint.all -Dbrief.jvm=-XX:+UseParallelGC
+	  -Draftkv.lint=$(or $(SOURCES),all) -Dbrief.jvm=-XX:+UseParallelGC
 verify:             ## the same as test, and a core of the tests on real processes; needs only a JDK
 	$(MVN) verify
 test-rest:          ## run the other tests of CI, with all slices or SLICE=n; as root, installs what they need

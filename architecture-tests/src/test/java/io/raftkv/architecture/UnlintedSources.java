@@ -14,7 +14,8 @@ import java.util.Set;
 /**
  * The sources that differ from those of the commit in {@code .mvn/linted}, which have all passed
  * the linters. These are all sources if git does not know that commit, if the linters have changed
- * since, or with {@code -Draftkv.lint.all}.
+ * since, or with {@code -Draftkv.lint=all}. The values {@code main} and {@code tests} choose a
+ * half.
  */
 final class UnlintedSources {
   private static final String LINTERS_VERSIONS =
@@ -24,19 +25,26 @@ final class UnlintedSources {
 
   /** Returns those of the sources below the root that need the linters. */
   static List<Path> among(Path root, List<Path> sources) throws IOException, InterruptedException {
+    String wanted = System.getProperty("raftkv.lint", "");
+    if (!wanted.isEmpty()) {
+      return sources.stream()
+          .filter(file -> !wanted.equals(isTest(root.relativize(file)) ? "main" : "tests"))
+          .toList();
+    }
     String commit = Files.readString(root.resolve(".mvn/linted")).strip();
     var changed = git(root, "diff", "--name-only", "--relative", "--no-renames", commit, "--");
     var untracked = git(root, "ls-files", "--others", "--exclude-standard");
     var upgraded = git(root, "diff", "--name-only", LINTERS_VERSIONS, commit, "--", "pom.xml");
-    if (Boolean.getBoolean("raftkv.lint.all")
-        || changed.isEmpty()
-        || untracked.isEmpty()
-        || !upgraded.equals(Optional.of(List.of()))) {
+    if (changed.isEmpty() || untracked.isEmpty() || !upgraded.equals(Optional.of(List.of()))) {
       return sources;
     }
     Set<String> names = new HashSet<>(changed.get());
     names.addAll(untracked.get());
     return sources.stream().filter(file -> names.contains(root.relativize(file) + "")).toList();
+  }
+
+  private static boolean isTest(Path source) {
+    return source.toString().contains("/src/test/");
   }
 
   /** Returns the lines that git prints, or nothing if git is missing or fails. */

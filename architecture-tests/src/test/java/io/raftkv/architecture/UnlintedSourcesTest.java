@@ -16,7 +16,7 @@ final class UnlintedSourcesTest {
 
   @Test
   void onlyUnchangedFilesOfAKnownCommitAreLeftOut() throws Exception {
-    assumeFalse(Boolean.getBoolean("raftkv.lint.all"));
+    assumeFalse(System.getProperties().containsKey("raftkv.lint"));
     assumeTrue(UnlintedSources.git(root, "init").isPresent(), "git is missing");
     List<Path> all = Stream.of("Same", "Committed", "Edited", "New").map(root::resolve).toList();
     for (Path file : all.subList(0, 3)) {

@@ -68,7 +68,9 @@ final class ReleasedFoldersIT {
   private static List<ReleasedData> releases() throws IOException {
     List<ReleasedData> all = ReleasedData.all();
     assertFalse(all.isEmpty());
-    return all;
+    // A run of CI tries the newest ones, and one slice tries all.
+    int count = Integer.getInteger("raftkv.kept.folders", all.size());
+    return all.subList(Math.max(0, all.size() - count), all.size());
   }
 
   /** Reads and writes with the recorded API key. Returns a summary of the content afterwards. */
