@@ -17,6 +17,7 @@ module io.raftkv.application {
   exports io.raftkv.application.batching;
   exports io.raftkv.application.budget;
   exports io.raftkv.application.admission;
+  exports io.raftkv.application.clock;
   exports io.raftkv.application.fairness;
   exports io.raftkv.application.folder;
   exports io.raftkv.application.load;

@@ -1,6 +1,5 @@
 package io.raftkv.adapters.raft;
 
-import io.raftkv.adapters.raft.gossip.ClusterClock;
 import io.raftkv.adapters.raft.gossip.DivergenceDetector;
 import io.raftkv.adapters.raft.gossip.PeerStatusTable;
 import io.raftkv.adapters.raft.group.CurrentReplica;
@@ -12,6 +11,7 @@ import io.raftkv.adapters.raft.options.StartMode;
 import io.raftkv.adapters.raft.replica.Replica;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import io.raftkv.application.api.Refusal;
+import io.raftkv.application.clock.StoreClock;
 import io.raftkv.application.port.log.Replication.Participation;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ final class ParticipationView {
   private final CurrentReplica current;
   private final PeerStatusTable reports;
   private final DivergenceDetector divergence;
-  private final ClusterClock clocks;
+  private final StoreClock clock;
 
   ParticipationView(
       LocalIdentity identity,
@@ -32,14 +32,14 @@ final class ParticipationView {
       CurrentReplica current,
       PeerStatusTable reports,
       DivergenceDetector divergence,
-      ClusterClock clocks) {
+      StoreClock clock) {
     this.identity = identity;
     this.joinState = joinState;
     this.serving = serving;
     this.current = current;
     this.reports = reports;
     this.divergence = divergence;
-    this.clocks = clocks;
+    this.clock = clock;
   }
 
   Participation now() {
@@ -53,7 +53,7 @@ final class ParticipationView {
         refusal == null && identity.hasJoined() && (replica == null || !replica.isOpen()),
         leaderCommitIndex(),
         divergence.mismatches(),
-        clocks.aheadMillis(),
+        clock.aheadMillis(),
         reports.reachability().cannotCallLeader());
   }
 

@@ -15,6 +15,7 @@ import io.raftkv.adapters.raft.rpc.PeerUnreachableException;
 import io.raftkv.adapters.raft.support.Futures;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.budget.SharedLimit;
+import io.raftkv.application.clock.StoreClock;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.log.AppendReply;
 import io.raftkv.application.port.log.BatchCodec;
@@ -22,7 +23,6 @@ import io.raftkv.application.trace.RequestTrace;
 import io.raftkv.domain.command.CommandBatch;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -54,7 +54,7 @@ final class ProposalRouter {
   private final BatchCodec codec;
   private final RaftThreads threads;
   private final RaftObserver observer;
-  private final InstantSource clock;
+  private final StoreClock clock;
   private final Duration timeout;
   private final int entryBytesMax;
   private final BatchMerger merger;
@@ -70,7 +70,7 @@ final class ProposalRouter {
       BatchCodec codec,
       RaftThreads threads,
       RaftObserver observer,
-      InstantSource clock,
+      StoreClock clock,
       RaftOptions options,
       SharedLimit ofNode) {
     this.identity = identity;
@@ -276,6 +276,9 @@ final class ProposalRouter {
    * own is ahead, or far behind.
    */
   private CompletableFuture<Submitted> submit(CommandBatch batch, ByteBuffer encoded) {
+    if (!clock.settle()) { // until the other members have reported their clocks
+      return CompletableFuture.completedFuture(new Submitted.NotLeader());
+    }
     int bytes = encoded.remaining();
     if (!share.admits(bytes)) {
       return CompletableFuture.completedFuture(new Submitted.Overloaded());

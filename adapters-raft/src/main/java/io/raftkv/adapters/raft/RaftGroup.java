@@ -1,6 +1,5 @@
 package io.raftkv.adapters.raft;
 
-import io.raftkv.adapters.raft.gossip.ClusterClock;
 import io.raftkv.adapters.raft.gossip.DivergenceDetector;
 import io.raftkv.adapters.raft.gossip.LocalStatus;
 import io.raftkv.adapters.raft.gossip.PeerStatusTable;
@@ -47,6 +46,7 @@ import io.raftkv.adapters.raft.replica.ReplicaPorts;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.SnapshotReply;
+import io.raftkv.application.clock.StoreClock;
 import io.raftkv.application.port.log.AppendReply;
 import io.raftkv.application.port.log.BatchCodec;
 import io.raftkv.application.port.log.LeaderTerm;
@@ -105,7 +105,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   private final JoinState joinState;
   private final ServingState serving;
   private final CurrentReplica current = new CurrentReplica();
-  private final ClusterClock clocks;
+  private final StoreClock clock;
   private final ParticipationView participation;
   private final VoteLimit limit = new VoteLimit();
   private final LostWrites lostWrites;
@@ -132,7 +132,8 @@ public final class RaftGroup implements ReplicatedLog, Replication {
    * Creates a group. Nothing is changed on disk before {@link #start}.
    *
    * @param network the connections to the other nodes, which outlive the group
-   * @param clock this node's clock, which is compared with those of the others
+   * @param clock the store's time on this node. The first group compares it with the other nodes'
+   *     clocks
    */
   public RaftGroup(
       RaftOptions options,
@@ -140,7 +141,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
       SnapshotStore snapshots,
       BatchCodec codec,
       RaftObserver observer,
-      InstantSource clock) {
+      StoreClock clock) {
     this.options = options;
     this.network = network;
     this.snapshots = snapshots;
@@ -155,9 +156,12 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     peers = new PeerCalls(network.connections(), options.group());
     LocalStatus localStatus =
         new LocalStatus(network, identity, joinState, serving, current, applied, clock);
-    clocks = new ClusterClock(identity, current, clock, reports);
+    this.clock = clock;
+    if (options.isFirst()) {
+      clock.belongTo(() -> List.copyOf(current.members().voters()));
+    }
     participation =
-        new ParticipationView(identity, joinState, serving, current, reports, divergence, clocks);
+        new ParticipationView(identity, joinState, serving, current, reports, divergence, clock);
     PeerProbe probe = new PeerProbe(localStatus, peers);
     supervisor =
         new ReplicaSupervisor(
@@ -182,7 +186,8 @@ public final class RaftGroup implements ReplicatedLog, Replication {
             peers,
             reports,
             divergence,
-            threads);
+            threads,
+            clock);
     router =
         new ProposalRouter(
             identity,
@@ -192,7 +197,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
             codec,
             threads,
             observer,
-            clocks,
+            clock,
             options,
             network.shardLimits().proposals());
     LeaderConfirmation confirmation =
@@ -363,10 +368,9 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     return ParticipationView.needsRestart(serving.unavailableReason());
   }
 
-  /** Returns this node's own clock, unless it is wrong. */
   @Override
   public InstantSource clock() {
-    return clocks;
+    return clock;
   }
 
   @Override
@@ -484,7 +488,6 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     addressUpdater.tick();
     memberList.tick();
     registered.tick();
-    clocks.tick();
     metricsPoller.compareFollowers();
   }
 

@@ -14,6 +14,7 @@ import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import io.raftkv.adapters.raft.replica.Submitted;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.budget.SharedLimit;
+import io.raftkv.application.clock.StoreClock;
 import io.raftkv.application.port.log.AppendReply;
 import io.raftkv.application.port.log.BatchCodec;
 import io.raftkv.domain.command.Command;
@@ -59,7 +60,7 @@ final class ProposalRouterTest {
         codec,
         mock(),
         mock(),
-        () -> Instant.EPOCH,
+        StoreClock.trusting("n1", () -> Instant.EPOCH, System::nanoTime),
         options,
         new SharedLimit(1_000));
   }

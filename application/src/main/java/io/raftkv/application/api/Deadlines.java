@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 
-/** Converts between times to live and deadlines, by this node's clock. Thread-safe. */
+/** Converts between times to live and deadlines, by the store's time. Thread-safe. */
 public final class Deadlines {
   /** The longest time to live of a key, about 292 years. No longer one can be printed as text. */
   public static final Duration TIME_TO_LIVE_MAX = Duration.ofMillis(Long.MAX_VALUE / 1_000_000);
@@ -19,7 +19,7 @@ public final class Deadlines {
     this(clock, clock);
   }
 
-  /** Creates the deadlines of a node whose clock may be far from the cluster's. */
+  /** Creates the deadlines of a caller whose clock may be far from the store's. */
   public Deadlines(InstantSource clock, InstantSource clusterClock) {
     this.clock = clock;
     this.clusterClock = clusterClock;

@@ -13,21 +13,33 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Notes the positions of backups, and decides which backups and changes are kept. Thread-safe;
  * every method blocks.
  *
  * @param window for how long each moment stays reachable
- * @param clock the cluster's clock
+ * @param clock the store's time
+ * @param trustsAge whether files that seem to have an age certainly have it
  */
 public record ArchiveCatalog(
-    BackupStore backupStore, ChangeCodec codec, Duration window, InstantSource clock)
+    BackupStore backupStore,
+    ChangeCodec codec,
+    Duration window,
+    InstantSource clock,
+    Predicate<Duration> trustsAge)
     implements BackupCatalog {
   /**
    * One backup stays for each such part of the window, so that the window's beginning can move on.
    */
   private static final int WINDOW_PARTS = 7;
+
+  /** Creates the catalog of a store whose clock is right. */
+  public ArchiveCatalog(
+      BackupStore backupStore, ChangeCodec codec, Duration window, InstantSource clock) {
+    this(backupStore, codec, window, clock, _ -> true);
+  }
 
   Archive archive(long storeId) {
     return Archive.of(backupStore, codec, storeId);
@@ -67,7 +79,7 @@ public record ArchiveCatalog(
   }
 
   private long windowStart() {
-    return clock.millis() - window.toMillis();
+    return trustsAge.test(window) ? clock.millis() - window.toMillis() : -1;
   }
 
   /**

@@ -6,6 +6,7 @@ import io.raftkv.application.api.admin.HistoryReach;
 import io.raftkv.application.api.admin.SnapshotReply;
 import io.raftkv.application.api.admin.Snapshots;
 import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.clock.StoreClock;
 import io.raftkv.application.lease.LeaseExpirer;
 import io.raftkv.application.log.GroupCommit;
 import io.raftkv.application.log.LogSnapshots;
@@ -14,6 +15,7 @@ import io.raftkv.application.log.RecentBarrier;
 import io.raftkv.application.port.Environment;
 import io.raftkv.application.port.GrowthObserver;
 import io.raftkv.application.port.PointReadCache;
+import io.raftkv.application.port.log.LeaderTerm;
 import io.raftkv.application.port.log.LogStart;
 import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.application.port.log.Replication;
@@ -71,6 +73,7 @@ public final class Group {
   private final WatchHub watches;
   private final ValueEraser eraser;
   private volatile boolean isStarted;
+  private volatile BooleanSupplier knowsTime = () -> true;
   private final CleanupTask cleanup;
   private volatile ReplicatedState state;
   private volatile HistoryReach historyReach = HistoryReach.UNKNOWN;
@@ -133,11 +136,13 @@ public final class Group {
             environment,
             options.quotaBytes(),
             this.replication.leaseRenewer(leaseExpirer),
-            options.values(),
-            this.replication.clock());
+            options.values());
     store.limitHeap(options.heapQuotaBytes());
     BooleanSupplier leads =
-        () -> !stateMachine.role().refusesWrites() && this.replication.cluster().leads();
+        () ->
+            !stateMachine.role().refusesWrites()
+                && this.replication.cluster().leads()
+                && knowsTime.getAsBoolean();
     ttlSweeper = new TtlSweeper(stateMachine, commit, this.replication.clock(), leads);
     historyCompactor =
         new HistoryCompactor(
@@ -199,6 +204,29 @@ public final class Group {
                     : CompletableFuture.completedFuture(false));
   }
 
+  /**
+   * Lets the group heed the doubts of the clock in its environment. Call this before {@link
+   * #start}.
+   *
+   * @param isFirst whether this is the group whose log the clock must not fall behind
+   */
+  public void heed(StoreClock clock, boolean isFirst) {
+    knowsTime = clock::settle;
+    historyCompactor.checkAges(clock::vouchesFor);
+    store.interpretTimes(clock::otherMeanings);
+    if (isFirst) {
+      clock.startAfter(this::logMillis);
+    }
+  }
+
+  /** Returns the replicated time, once the state has all that was committed before the start. */
+  private long logMillis() {
+    return isStarted
+            && (readGate.hasCaughtUp() || replication.leaderTerm().current() != LeaderTerm.NONE)
+        ? stateMachine.view().clockMillis()
+        : StoreClock.UNKNOWN;
+  }
+
   /** Sets the observer of the state's growth. Call this before {@link #start}. */
   public void observe(GrowthObserver growth) {
     state = ReplicatedState.of(stateMachine, growth);
@@ -215,7 +243,7 @@ public final class Group {
     if (start instanceof LogStart.Ready) {
       isStarted = true;
       var _ = readGate.whenCaughtUp(); // completes at once if there are no peers
-      if (readGate.hasCaughtUp()) {
+      if (readGate.hasCaughtUp() && knowsTime.getAsBoolean()) {
         removeExpiredKeys();
       }
     }

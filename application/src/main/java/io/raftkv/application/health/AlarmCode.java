@@ -22,8 +22,8 @@ public enum AlarmCode {
       "auth.jwt_secret differs between the nodes", "all nodes have the same auth.jwt_secret again"),
   /** The node's data differ from those of another node. */
   STATE_DIFFERS("the data of two nodes differ", null),
-  /** The node's clock contradicts those of most members. */
-  CLOCK_WRONG("the clock is wrong", null),
+  /** The node's wall clock differs from the store's time. */
+  CLOCK_WRONG("the clock is wrong", "the clock agrees with the store's time again"),
   /** The node's certificate expires within 30 days. */
   CERTIFICATE_EXPIRING("the certificate expires soon", null),
   /** No client accepts the node's certificate. */

@@ -3,7 +3,7 @@ package io.raftkv.application.health;
 import io.raftkv.application.api.admin.Cluster.Member;
 import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.api.admin.StoreStatistics;
-import io.raftkv.domain.command.CommandBatch;
+import io.raftkv.application.clock.StoreClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -220,7 +220,7 @@ public final class AlarmRules {
    * Evaluates the node's data and clock by those of the other members.
    *
    * @param mismatches the number of nodes with other data after the same entry
-   * @param aheadMillis how far this clock is ahead of those of most members
+   * @param aheadMillis how far the wall clock is ahead of the store's time
    */
   public void comparison(int mismatches, long aheadMillis) {
     alarms.set(
@@ -231,13 +231,15 @@ public final class AlarmRules {
                 + " StateDiverged in the runbook");
     alarms.set(
         AlarmCode.CLOCK_WRONG,
-        Math.abs(aheadMillis) <= CommandBatch.CLOCKS_APART_MILLIS
+        Math.abs(aheadMillis) <= StoreClock.TOLERANCE.toMillis()
             ? null
             : "this node's clock is "
-                + Duration.ofMillis(Math.abs(aheadMillis)).toSeconds()
+                + Math.round(Math.abs(aheadMillis) / 1e3)
                 + " s "
                 + (aheadMillis > 0 ? "ahead of" : "behind")
-                + " those of most members; set it");
+                + " the store's time, which follows only what most members' clocks show for "
+                + StoreClock.LASTING.toMinutes()
+                + " minutes; set it");
   }
 
   /** Evaluates the folders in which the node keeps writes that its cluster has lost. */

@@ -129,7 +129,8 @@ public final class KeyLocks implements Locks {
               ReadFailure.NotYet _,
               ReadFailure.TimeCompacted _,
               ReadFailure.Damaged _,
-              ReadFailure.FutureTime _ ->
+              ReadFailure.FutureTime _,
+              ReadFailure.AmbiguousTime _ ->
               new WriteReply.Refused(Refusal.TIMED_OUT); // compacted between two pages
         });
   }

@@ -8,7 +8,7 @@ import java.util.random.RandomGenerator;
 /**
  * The sources of time and of random numbers on a node. All of them are thread-safe.
  *
- * @param clock this node's wall clock, which may jump
+ * @param clock the store's time as this node knows it, which seldom jumps
  * @param random cheap numbers that may be guessed, as for jitter
  * @param secureRandom numbers for secrets, and for ids that must be unguessable or unique among all
  *     nodes

@@ -166,6 +166,7 @@ public final class Problems {
                   + " to "
                   + last
                   + " is damaged; retry, or read another revision");
+      case ReadFailure.AmbiguousTime(long first, long last) -> ambiguousTime(first, last);
       case ReadFailure.FutureTime(long nowMillis) ->
           new Problem(
               Kind.FUTURE_REVISION,
@@ -179,6 +180,18 @@ public final class Problems {
       case ReadFailure.Denied(Denial why) -> of(why);
       case ReadFailure.Refused(Refusal why) -> of(why);
     };
+  }
+
+  private static Problem ambiguousTime(long first, long last) {
+    return new Problem(
+        Kind.INVALID,
+        "ambiguous_time",
+        "a clock was wrong, so that time may mean any revision from "
+            + first
+            + " to "
+            + last
+            + "; name a revision instead",
+        Map.of("first_revision", Long.toString(first), "last_revision", Long.toString(last)));
   }
 
   private static Problem compacted(long oldestRevision) {

@@ -5,7 +5,6 @@ import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.shard.backup.PinnedImages;
-import io.raftkv.application.shard.routing.ClusterTime;
 import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.application.shard.routing.LocalShard;
 import io.raftkv.application.shard.routing.ShardHandle;
@@ -93,9 +92,7 @@ public final class ShardServer {
                               : result.reply(),
                           result.authRevision()));
       case KvRequest.Write<R> write ->
-          shard
-              .write(context, ClusterTime.toLocal(groups, write), nextEpoch)
-              .thenApply(reply -> ShardResponse.of(write, reply));
+          shard.write(context, write, nextEpoch).thenApply(reply -> ShardResponse.of(write, reply));
     };
   }
 

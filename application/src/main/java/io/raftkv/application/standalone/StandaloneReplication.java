@@ -2,6 +2,7 @@ package io.raftkv.application.standalone;
 
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.clock.StoreClock;
 import io.raftkv.application.port.log.LeaderTerm;
 import io.raftkv.application.port.log.LeaseRenewer;
 import io.raftkv.application.port.log.LogStart;
@@ -69,8 +70,9 @@ public final class StandaloneReplication implements Replication {
 
   @Override
   public Participation participation() {
+    long ahead = clock instanceof StoreClock own ? own.aheadMillis() : 0;
     return new Participation(
-        false, null, log.unavailableReason() == Refusal.LOG_FAILED, false, 0, 0, 0, false);
+        false, null, log.unavailableReason() == Refusal.LOG_FAILED, false, 0, 0, ahead, false);
   }
 
   @Override

@@ -15,6 +15,7 @@ import java.util.Deque;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,7 @@ public final class HistoryCompactor {
   private final InstantSource clock;
   private final BooleanSupplier leads;
   private CompletableFuture<?> underWay = CompletableFuture.completedFuture(null);
+  private volatile Predicate<Duration> trustsAge = _ -> true;
   private ChangeHistory counted;
   private long evicted;
 
@@ -84,6 +86,11 @@ public final class HistoryCompactor {
     this.counted = state.history();
   }
 
+  /** Sets what says whether history that seems to have an age certainly has it. */
+  public void checkAges(Predicate<Duration> isCertain) {
+    trustsAge = isCertain;
+  }
+
   /**
    * Proposes a compaction if one is due, and no earlier one is in progress. The revision that was
    * the newest {@code retention} ago stays readable.
@@ -93,7 +100,7 @@ public final class HistoryCompactor {
   public CompletableFuture<?> compact(Duration retention) {
     long published = state.view().revision();
     long now = clock.millis();
-    long horizon = now - retention.toMillis();
+    long horizon = trustsAge.test(retention) ? now - retention.toMillis() : -1;
     long slack = Math.min(retention.toMillis() / SLACK_SHARE, SLACK_MILLIS_MAX);
     long marked = updateMarks(new Mark(now, published), slack, horizon);
     noteEvictions();

@@ -57,6 +57,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -88,6 +89,7 @@ public final class ReplicatedStore implements KeyValueStore {
   private volatile boolean open;
   private volatile int responseKeys = Integer.MAX_VALUE;
   private volatile Supplier<@Nullable WriteHold> hold = () -> null;
+  private volatile LongFunction<List<Long>> otherMeanings = _ -> List.of();
 
   /**
    * Creates a store that refuses every request until it is opened.
@@ -107,15 +109,14 @@ public final class ReplicatedStore implements KeyValueStore {
       Environment environment,
       long quotaBytes,
       LeaseRenewer leaseRenewer,
-      ValueLog values,
-      InstantSource clusterClock) {
+      ValueLog values) {
     this.groupCommit = groupCommit;
     this.readGate = readGate;
     this.stateMachine = stateMachine;
     this.cache = cache;
     this.clock = environment.clock();
     this.environment = environment;
-    this.deadlines = new Deadlines(clock, clusterClock);
+    this.deadlines = new Deadlines(clock);
     this.quota = new Quota(stateMachine, values, quotaBytes);
     Scheduler scheduler = environment.scheduler();
     this.throttle = new HistoryThrottle(stateMachine, quota, readGate, clock, scheduler);
@@ -560,8 +561,13 @@ public final class ReplicatedStore implements KeyValueStore {
             && caller.rights().role() == Role.ADMIN);
   }
 
+  /** Sets what returns the other times of the store that a reader may mean by a time. */
+  public void interpretTimes(LongFunction<List<Long>> others) {
+    base.otherMeanings = others;
+  }
+
   private TimedReads timedReads() {
-    return new TimedReads(this, stateMachine, groupCommit, environment);
+    return new TimedReads(this, stateMachine, groupCommit, environment, base.otherMeanings);
   }
 
   private CompletableFuture<HistoryReply> readHistory(KvRequest.History request) {

@@ -8,7 +8,9 @@ import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.application.log.GroupCommit;
 import io.raftkv.application.port.Environment;
 import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.history.PastKeys;
 import io.raftkv.domain.state.StateMachine;
 import java.time.Duration;
 import java.util.List;
@@ -23,9 +25,15 @@ import java.util.function.LongFunction;
  * <p>A write can still get any time that the group's replicated time has not passed. So a
  * linearizable read first advances the time of an idle group with an empty command. All
  * linearizable reads at one time then see the same state, such as the pages of a list.
+ *
+ * @param otherMeanings returns the other times of the store that a reader may mean by a time
  */
 record TimedReads(
-    ReplicatedStore store, StateMachine state, GroupCommit log, Environment environment) {
+    ReplicatedStore store,
+    StateMachine state,
+    GroupCommit log,
+    Environment environment,
+    LongFunction<List<Long>> otherMeanings) {
   /** The most that a time may be ahead of the clocks. The read waits for such a time. */
   private static final long AHEAD_MILLIS_MAX = 1_000;
 
@@ -43,9 +51,31 @@ record TimedReads(
                 failure.isPresent()
                     ? failed.apply(failure.get())
                     : reads
-                        .fromHistory(() -> read.apply(revisionAt(request.atMillis())), failed)
+                        .fromHistory(() -> readAt(request.atMillis(), read, failed), failed)
                         .thenCompose(reply -> reply))
         .thenCompose(reply -> reads.withOldestTime(request, reply));
+  }
+
+  private <T> T readAt(long millis, LongFunction<T> read, Function<ReadFailure, T> failed) {
+    long revision = revisionAt(millis);
+    if (revision == PastKeys.GONE) {
+      return read.apply(revision);
+    }
+    AppliedState view = state.view();
+    long first = revision;
+    long last = revision;
+    for (long other : otherMeanings.apply(millis)) {
+      long meant = Math.max(revisionAt(other), state.past().floor(List.of()));
+      first = Math.min(first, meant);
+      last = Math.max(last, meant);
+    }
+    long latest = view.clockMillis() + CommandBatch.CLOCKS_APART_MILLIS;
+    if (revision < view.revision() && state.past().reachedMillis(revision + 1) > latest) {
+      last = view.revision(); // the time was turned back, so later revisions may be as early
+    }
+    return first == last
+        ? read.apply(revision)
+        : failed.apply(new ReadFailure.AmbiguousTime(first, last));
   }
 
   /** Returns a revision below every floor if the time is no longer kept. */

@@ -76,7 +76,7 @@ public final class Revert {
   /** Writes a batch. If a key prevents that, halves the batch until the key is alone. */
   private CompletableFuture<Void> write(List<Command.Change> batch) {
     return store
-        .batch(batch.stream().map(store.deadlines()::toLocal).toList(), null)
+        .batch(batch, null)
         .thenComposeAsync(
             reply -> {
               Obstacle obstacle = obstacle(reply);

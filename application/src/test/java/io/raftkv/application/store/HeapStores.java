@@ -31,14 +31,6 @@ public final class HeapStores {
       long quotaBytes,
       LeaseRenewer leases) {
     return new ReplicatedStore(
-        commit,
-        gate,
-        state,
-        cache,
-        environment,
-        quotaBytes,
-        leases,
-        ValueLog.NONE,
-        environment.clock());
+        commit, gate, state, cache, environment, quotaBytes, leases, ValueLog.NONE);
   }
 }

@@ -84,6 +84,16 @@ final class HistoryCompactorTest {
     assertTrue(compactions < 40, compactions + " compactions");
   }
 
+  @Test
+  void historyOfAnUncertainAgeStays() {
+    write(10);
+    seconds += 1_000_000;
+    compactor.checkAges(_ -> false);
+    assertFalse(compacts());
+    compactor.checkAges(RETENTION::equals);
+    assertTrue(compacts());
+  }
+
   /** New keys fill the changes, and supersede no version. */
   @Test
   void allReplicasBeginWhereTheFullHistoryOfTheLeaderDoes() {

@@ -111,8 +111,7 @@ final class StoredValuesTest {
             RealTime.environment(clock),
             1L << 30,
             LeaseRenewer.NONE,
-            disk,
-            clock);
+            disk);
     store.open();
   }
 

@@ -97,8 +97,7 @@ public final class TestStore implements AutoCloseable {
             RealTime.environment(clock),
             Long.MAX_VALUE,
             leaseExpirer,
-            ValueLog.NONE,
-            clock);
+            ValueLog.NONE);
     watches =
         new WatchHub(machine, gate, store::isOpen, thread, WatchObserver.NONE, System::nanoTime);
     publisher.onPublished(watches::published);

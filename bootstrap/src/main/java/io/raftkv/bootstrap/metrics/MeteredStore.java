@@ -203,7 +203,8 @@ public final class MeteredStore implements KeyValueStore {
           ReadFailure.NotYet _,
           ReadFailure.TimeCompacted _,
           ReadFailure.Damaged _,
-          ReadFailure.FutureTime _ ->
+          ReadFailure.FutureTime _,
+          ReadFailure.AmbiguousTime _ ->
           Status.NOT_FOUND;
       case ReadFailure.Denied _ -> Status.DENIED;
       case ReadFailure.Refused _, OrderedTxnReply.Invalid _ -> Status.REFUSED;

@@ -28,7 +28,8 @@ public record Adapters(Map<Class<?>, UnaryOperator<Object>> byPort) {
     return port.cast(byPort.getOrDefault(port, UnaryOperator.identity()).apply(own));
   }
 
-  boolean replaces(Class<?> port) {
+  /** Returns whether the test has its own adapter for the port. */
+  public boolean replaces(Class<?> port) {
     return byPort.containsKey(port);
   }
 

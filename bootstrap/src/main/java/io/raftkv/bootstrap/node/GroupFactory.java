@@ -29,6 +29,7 @@ import io.raftkv.application.admission.ClusterLoad;
 import io.raftkv.application.api.admin.NodeStatus;
 import io.raftkv.application.batching.WriteTurns;
 import io.raftkv.application.budget.SharedLimit;
+import io.raftkv.application.clock.StoreClock;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.group.GroupOptions;
 import io.raftkv.application.load.LoadAccount;
@@ -131,6 +132,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
   private final NodeCertificates tls;
   private final Lazy<MemberSecurity> security;
   private final Environment environment;
+  private final StoreClock clock;
   private final ScheduledExecutorService watching =
       Executors.newSingleThreadScheduledExecutor(
           task -> Thread.ofPlatform().name("raftkv-watch").daemon().unstarted(task));
@@ -161,6 +163,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
       NodeCertificates tls,
       Lazy<MemberSecurity> security,
       Environment environment,
+      StoreClock clock,
       Lazy<NodeState> status,
       LatestCondition condition,
       NodeValues nodeValues,
@@ -182,6 +185,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
     this.tls = tls;
     this.security = security;
     this.environment = environment;
+    this.clock = clock;
     turns =
         new WriteTurns(
             Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
@@ -228,7 +232,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
             watching,
             watchReads,
             meters);
-    prepare(group);
+    prepare(group, true);
     meters.count(group.watches()::watches);
     ValueMeters.bind(registry, nodeValues.environment());
     LeaseMeters.bind(registry, group.stateMachine(), group.leaseExpirer());
@@ -311,16 +315,17 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
             watching,
             watchReads,
             new WatchMeters(registry));
-    prepare(group);
+    prepare(group, false);
     return group;
   }
 
-  private void prepare(Group group) {
+  private void prepare(Group group, boolean isFirst) {
+    group.heed(clock, isFirst);
     group.store().limitResponseKeys(heap.responses().keys());
     group.observe(etcdMeters.entries(activity.entries(guard)));
     group.leaseExpirer().checkpointEvery(configuration.value(Settings.LEASE_CHECKPOINT_INTERVAL));
     if (adapters.replaces(InstantSource.class)) {
-      group.leaseExpirer().follow(environment.clock());
+      group.leaseExpirer().follow(clock);
     }
   }
 
@@ -341,7 +346,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
         snapshots(data, values),
         new StorageBatchCodec(),
         RaftMeters.ofShard(registry, log),
-        environment.clock());
+        clock);
   }
 
   private SnapshotStore snapshots(Path data, GroupValues values) {
@@ -450,7 +455,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
             this::unavailableReason,
             condition::latest,
             environment.scheduler()::nanoTime),
-        environment.clock());
+        clock);
   }
 
   /** Returns the code of the reason why the node is not ready; null if it is. */
@@ -473,7 +478,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
             snapshots(data, values),
             new StorageBatchCodec(),
             new RaftMeters(registry, log),
-            environment.clock());
+            clock);
     RaftMeters.bind(registry, group);
     network()
         .observe(

@@ -19,6 +19,7 @@ import io.raftkv.bootstrap.metrics.DiskMeters;
 import io.raftkv.bootstrap.metrics.ShardMonitor;
 import io.raftkv.bootstrap.metrics.ValueMeters;
 import io.raftkv.bootstrap.startup.HeapGuard;
+import io.raftkv.bootstrap.time.NodeClock;
 import io.raftkv.bootstrap.tls.NodeCertificates;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -66,6 +67,7 @@ final class PeriodicTasks {
   private final NodeCertificates tls;
   private final NodeEncryption encryption;
   private final NodeValues values;
+  private final NodeClock clock;
   private final DiskReserve reserve;
   private final TaskThreads threads = new TaskThreads();
 
@@ -83,7 +85,8 @@ final class PeriodicTasks {
       Endpoints endpoints,
       NodeCertificates tls,
       NodeEncryption encryption,
-      NodeValues values) {
+      NodeValues values,
+      NodeClock clock) {
     this.configuration = configuration;
     this.registry = registry;
     this.tasks = tasks;
@@ -97,6 +100,7 @@ final class PeriodicTasks {
     this.tls = tls;
     this.encryption = encryption;
     this.values = values;
+    this.clock = clock;
     this.reserve =
         new DiskReserve(
             List.of(
@@ -188,6 +192,7 @@ final class PeriodicTasks {
   }
 
   private void checkHealth() {
+    clock.tick();
     health.tick();
     alarms.tick();
   }

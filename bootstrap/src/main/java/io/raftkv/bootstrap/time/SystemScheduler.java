@@ -47,7 +47,7 @@ public final class SystemScheduler implements Scheduler {
     return executor;
   }
 
-  /** Returns an environment with this scheduler, the wall clock, and real random numbers. */
+  /** Returns an environment with this scheduler, the clock, and real random numbers. */
   public static Environment environment(InstantSource clock) {
     return new Environment(
         clock, SCHEDULER, () -> ThreadLocalRandom.current().nextLong(), new SecureRandom());

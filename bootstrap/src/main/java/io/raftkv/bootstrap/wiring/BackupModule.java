@@ -15,7 +15,7 @@ import io.raftkv.application.backup.ForkCheck;
 import io.raftkv.application.backup.RetentionPolicy;
 import io.raftkv.application.backup.StoreBackups;
 import io.raftkv.application.backup.StoreIdentity;
-import io.raftkv.application.group.Group;
+import io.raftkv.application.clock.StoreClock;
 import io.raftkv.application.port.Environment;
 import io.raftkv.application.port.backup.BackupStore;
 import io.raftkv.application.shard.backup.MergedChangeLog;
@@ -108,7 +108,7 @@ final class BackupModule {
   @Provides
   @Singleton
   static Optional<ArchiveCatalog> catalog(
-      Configuration configuration, Group first, Optional<BackupStore> store) {
+      Configuration configuration, StoreClock clock, Optional<BackupStore> store) {
     return store
         .filter(_ -> configuration.value(BackupSettings.CONTINUOUS))
         .map(
@@ -117,7 +117,8 @@ final class BackupModule {
                     backupStore,
                     new ChangeLogCodec(),
                     configuration.value(BackupSettings.CONTINUOUS_WINDOW),
-                    first.replication().clock()));
+                    clock,
+                    clock::vouchesFor));
   }
 
   @Provides

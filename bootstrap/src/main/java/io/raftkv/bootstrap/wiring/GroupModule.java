@@ -1,7 +1,9 @@
 package io.raftkv.bootstrap.wiring;
 
+import dagger.Binds;
 import dagger.Module;
 import dagger.Provides;
+import io.raftkv.application.clock.StoreClock;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.log.ReadGate;
 import io.raftkv.application.port.Environment;
@@ -11,6 +13,7 @@ import io.raftkv.application.store.ReplicatedStore;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.HeapBudget;
 import io.raftkv.bootstrap.node.GroupFactory;
+import io.raftkv.bootstrap.time.NodeClock;
 import io.raftkv.bootstrap.time.SystemScheduler;
 import io.raftkv.domain.state.StateMachine;
 import jakarta.inject.Singleton;
@@ -50,6 +53,14 @@ interface GroupModule {
   static ReplicatedStore store(Group group) {
     return group.store();
   }
+
+  @Provides
+  static StoreClock storeClock(NodeClock clock) {
+    return clock.store();
+  }
+
+  @Binds
+  InstantSource clock(StoreClock clock);
 
   @Provides
   @Singleton

@@ -6,6 +6,7 @@ import io.raftkv.application.api.auth.Credentials;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.node.Adapters;
 import io.raftkv.bootstrap.node.Node;
+import io.raftkv.bootstrap.time.NodeClock;
 import jakarta.inject.Singleton;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -34,7 +35,12 @@ public interface NodeComponent {
    */
   static Node createNode(Configuration configuration) {
     return DaggerNodeComponent.factory()
-        .create(configuration, InstantSource.system(), Optional.empty(), Node.Jvm.OWN, Adapters.OWN)
+        .create(
+            configuration,
+            NodeClock.ofMachine(configuration),
+            Optional.empty(),
+            Node.Jvm.OWN,
+            Adapters.OWN)
         .node();
   }
 
@@ -43,7 +49,11 @@ public interface NodeComponent {
    * collects that JVM's garbage nor switches off its heap dumps.
    */
   static Node createNodeInSharedJvm(Configuration configuration, Adapters adapters) {
-    InstantSource clock = adapters.of(InstantSource.class, InstantSource.system());
+    NodeClock clock =
+        adapters.replaces(InstantSource.class)
+            ? NodeClock.ofTest(
+                configuration, adapters.of(InstantSource.class, InstantSource.system()))
+            : NodeClock.ofMachine(configuration);
     return DaggerNodeComponent.factory()
         .create(configuration, clock, Optional.empty(), Node.Jvm.SHARED, adapters)
         .node();
@@ -54,8 +64,9 @@ public interface NodeComponent {
    * still, so no key expires.
    */
   static Node createDrillNode(Configuration configuration, Credentials.ApiKey key) {
+    NodeClock clock = NodeClock.ofTest(configuration, () -> Instant.EPOCH);
     return DaggerNodeComponent.factory()
-        .create(configuration, () -> Instant.EPOCH, Optional.of(key), Node.Jvm.OWN, Adapters.OWN)
+        .create(configuration, clock, Optional.of(key), Node.Jvm.OWN, Adapters.OWN)
         .node();
   }
 
@@ -71,7 +82,7 @@ public interface NodeComponent {
      */
     NodeComponent create(
         @BindsInstance Configuration configuration,
-        @BindsInstance InstantSource clock,
+        @BindsInstance NodeClock clock,
         @BindsInstance Optional<Credentials.ApiKey> soleKey,
         @BindsInstance Node.Jvm jvm,
         @BindsInstance Adapters adapters);

@@ -20,6 +20,7 @@ import io.raftkv.adapters.storage.codec.StorageBatchCodec;
 import io.raftkv.adapters.storage.member.MemberSnapshots;
 import io.raftkv.adapters.storage.value.GroupValues;
 import io.raftkv.application.api.Refusal;
+import io.raftkv.application.clock.StoreClock;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.group.GroupOptions;
 import io.raftkv.application.log.CommitOptions;
@@ -147,7 +148,7 @@ final class HostedReplicaTest {
                     folders.data(1), DataKeys.none(), GroupValues.off(), 1_000, () -> 1, meters),
                 new StorageBatchCodec(),
                 RaftMeters.ofShard(registry, meters),
-                InstantSource.system()),
+                StoreClock.trusting("n1", InstantSource.system(), System::nanoTime)),
         new NoPointReadCache(),
         RealTime.environment(InstantSource.system()),
         watching,

@@ -12,7 +12,7 @@ import io.raftkv.adapters.raft.replica.Members;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Leadership;
-import java.time.InstantSource;
+import io.raftkv.application.clock.StoreClock;
 import java.util.List;
 import java.util.UUID;
 
@@ -26,7 +26,7 @@ public final class LocalStatus {
   private final ServingState serving;
   private final CurrentReplica current;
   private final AppliedIndex applied;
-  private final InstantSource clock;
+  private final StoreClock clock;
 
   public LocalStatus(
       PeerNetwork network,
@@ -35,7 +35,7 @@ public final class LocalStatus {
       ServingState serving,
       CurrentReplica current,
       AppliedIndex applied,
-      InstantSource clock) {
+      StoreClock clock) {
     this.network = network;
     this.identity = identity;
     this.joinState = joinState;
@@ -68,10 +68,11 @@ public final class LocalStatus {
         List.copyOf(members.all().keySet()),
         unavailableReason(),
         samples,
-        clock.millis(),
+        clock.wallMillis(),
         info == null || logIsBusy ? -1 : info.lastTerm(), // the end is not up to date then
         network.condition(),
-        securitySettings());
+        securitySettings(),
+        clock.settledMillis());
   }
 
   /**
@@ -96,10 +97,11 @@ public final class LocalStatus {
         List.of(),
         "",
         List.of(),
-        clock.millis(),
+        clock.wallMillis(),
         -1,
         null,
-        securitySettings());
+        securitySettings(),
+        clock.settledMillis());
   }
 
   String unavailableReason() {

@@ -78,18 +78,4 @@ public final class PeerStatusTable {
   public List<PeerStatus> all() {
     return received.values().stream().map(Received::report).toList();
   }
-
-  /**
-   * Returns by how many milliseconds the given clock is ahead of the node's clock; 0 if the node
-   * has never reported. The node's clock is taken to run evenly since its last report. So a node
-   * that has been away for an hour still contradicts a wrong clock.
-   */
-  long aheadMillis(String nodeId, long clockMillis) {
-    Received last = received.get(nodeId);
-    if (last == null) {
-      return 0;
-    }
-    long since = Duration.ofNanos(nanoTime.getAsLong() - last.atNanos()).toMillis();
-    return clockMillis - last.report().clockMillis() - since;
-  }
 }

@@ -17,6 +17,7 @@ import io.raftkv.adapters.raft.replica.Replica;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import io.raftkv.adapters.raft.rpc.TimelineCheck.Caller;
 import io.raftkv.application.api.Refusal;
+import io.raftkv.application.clock.StoreClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -56,6 +57,7 @@ public final class StatusGossip {
   private final PeerStatusTable reports;
   private final DivergenceDetector divergence;
   private final RaftThreads threads;
+  private final StoreClock clock;
   private final IdleRounds idleRounds;
 
   /**
@@ -84,7 +86,8 @@ public final class StatusGossip {
       PeerCalls peers,
       PeerStatusTable reports,
       DivergenceDetector divergence,
-      RaftThreads threads) {
+      RaftThreads threads,
+      StoreClock clock) {
     this.identity = identity;
     this.joinState = joinState;
     this.serving = serving;
@@ -94,6 +97,7 @@ public final class StatusGossip {
     this.reports = reports;
     this.divergence = divergence;
     this.threads = threads;
+    this.clock = clock;
     idleRounds = new IdleRounds(reports);
   }
 
@@ -142,14 +146,20 @@ public final class StatusGossip {
    */
   public CompletableFuture<@Nullable PeerStatus> poll(String nodeId, String address) {
     return handleReply(
-        nodeId, acknowledgedIndex(nodeId), peers.probe(nodeId, address, statusRequest()));
+        nodeId,
+        acknowledgedIndex(nodeId),
+        clock.nanoTime(),
+        peers.probe(nodeId, address, statusRequest()));
   }
 
   /** Asks the node as {@link #poll} does, but waits for a node that is still starting. */
   public CompletableFuture<@Nullable PeerStatus> pollWhenReady(
       String nodeId, String address, Duration timeout) {
     return handleReply(
-        nodeId, acknowledgedIndex(nodeId), peers.callWhenReady(address, statusRequest(), timeout));
+        nodeId,
+        acknowledgedIndex(nodeId),
+        clock.nanoTime(),
+        peers.callWhenReady(address, statusRequest(), timeout));
   }
 
   /**
@@ -201,7 +211,7 @@ public final class StatusGossip {
    *     log is shorter, it has lost its end
    */
   private CompletableFuture<@Nullable PeerStatus> handleReply(
-      String nodeId, long acknowledged, CompletableFuture<PeerMessage> reply) {
+      String nodeId, long acknowledged, long askedNanos, CompletableFuture<PeerMessage> reply) {
     return reply.handle(
         (response, error) -> {
           if (response
@@ -216,6 +226,10 @@ public final class StatusGossip {
               return null;
             }
             foreign.remove(nodeId);
+            if (identity.isInFirstGroup() && report.nodeId().equals(nodeId)) {
+              clock.compare(nodeId, askedNanos, report.clockMillis(), report.storeMillis());
+              var _ = clock.settle();
+            }
             if (hasLostData(report)) {
               logLostData(report);
             } else {

@@ -9,6 +9,7 @@ import io.raftkv.application.api.admin.Alarm;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
 import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.api.admin.NodeCondition;
+import io.raftkv.application.clock.StoreClock;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.NewerFormatException;
 import io.raftkv.application.port.log.LeaseRenewer;
@@ -184,6 +185,7 @@ final class PeerMessageReader {
     if (condition != null && in.hasRemaining()) {
       condition = condition.withLimitAndCommit(in.getLong(), text());
     }
+    long storeMillis = in.hasRemaining() ? in.getLong() : StoreClock.UNKNOWN;
     return new PeerStatus(
         nodeId,
         release,
@@ -204,7 +206,8 @@ final class PeerMessageReader {
         clockMillis,
         lastLogTerm,
         condition,
-        securitySettings);
+        securitySettings,
+        storeMillis);
   }
 
   /** Reads the addresses of further APIs: names and addresses by turns. */

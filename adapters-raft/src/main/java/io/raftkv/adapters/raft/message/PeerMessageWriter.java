@@ -357,6 +357,7 @@ final class PeerMessageWriter {
       out.writeLong(condition.limitBytes());
       text(condition.commit());
     }
+    out.writeLong(report.storeMillis());
   }
 
   private void condition(NodeCondition condition) throws IOException {

@@ -3,6 +3,7 @@ package io.raftkv.adapters.raft.message;
 import io.raftkv.adapters.raft.member.Incarnation;
 import io.raftkv.adapters.raft.member.Release;
 import io.raftkv.application.api.admin.NodeCondition;
+import io.raftkv.application.clock.StoreClock;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param members the names of all members in that entry
  * @param unavailableReason the code of the reason why the node does not serve; empty if it serves
  * @param samples the hashes of the state after some of the applied entries
- * @param clockMillis the node's clock at the time of the report, in milliseconds since the epoch
+ * @param clockMillis the node's wall clock at the time of the report, in milliseconds since the
+ *     epoch
  * @param lastLogTerm the term of the last entry in the node's log. It is -1 if the end of the log
  *     is not known: the node takes no part in Raft, its disk hangs, or its version does not report
  *     it
@@ -30,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  *     if the node's version does not report it
  * @param securitySettings the names of the security settings in force; empty if the node's version
  *     does not report them
+ * @param storeMillis the store's time at the node; {@link StoreClock#UNKNOWN} if it is not settled,
+ *     or if the node's version does not report it
  */
 public record PeerStatus(
     String nodeId,
@@ -51,7 +55,8 @@ public record PeerStatus(
     long clockMillis,
     long lastLogTerm,
     @Nullable NodeCondition condition,
-    List<String> securitySettings) {
+    List<String> securitySettings,
+    long storeMillis) {
   public PeerStatus {
     members = List.copyOf(members);
     samples = List.copyOf(samples);

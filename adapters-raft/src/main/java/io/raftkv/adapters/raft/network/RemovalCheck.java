@@ -9,6 +9,7 @@ import io.raftkv.adapters.raft.options.NetworkOptions;
 import io.raftkv.adapters.raft.peer.PeerCalls;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import io.raftkv.application.api.admin.Leadership;
+import io.raftkv.application.clock.StoreClock;
 import io.raftkv.application.port.log.BatchCodec;
 import java.util.Collection;
 import java.util.List;
@@ -115,6 +116,7 @@ public final class RemovalCheck {
         0,
         -1,
         null,
-        List.of());
+        List.of(),
+        StoreClock.UNKNOWN);
   }
 }

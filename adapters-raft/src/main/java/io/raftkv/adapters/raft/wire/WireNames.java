@@ -185,6 +185,7 @@ final class WireNames {
           entry(RangeDeletionReply.Stopped.class, "Stopped"),
           entry(ReadFailure.Compacted.class, "Compacted"),
           entry(ReadFailure.Denied.class, "Denied"),
+          entry(ReadFailure.AmbiguousTime.class, "AmbiguousTime"),
           entry(ReadFailure.FutureTime.class, "FutureTime"),
           entry(ReadFailure.Damaged.class, "Damaged"),
           entry(ReadFailure.TimeCompacted.class, "TimeCompacted"),

@@ -7,6 +7,7 @@ import io.raftkv.adapters.raft.member.Incarnation;
 import io.raftkv.adapters.raft.member.Release;
 import io.raftkv.adapters.raft.message.AdvertisedAddresses;
 import io.raftkv.adapters.raft.message.PeerStatus;
+import io.raftkv.application.clock.StoreClock;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.StateMachine;
@@ -54,7 +55,8 @@ final class DivergenceDetectorTest {
         0,
         1,
         null,
-        List.of());
+        List.of(),
+        StoreClock.UNKNOWN);
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.raftkv.adapters.raft.message.PeerStatuses;
 import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.api.admin.Leadership;
 import io.raftkv.application.api.admin.NodeCondition;
+import io.raftkv.application.clock.StoreClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -47,7 +48,8 @@ final class TransferTargetTest {
         0,
         1,
         new NodeCondition(1, uptime.toMillis(), 0, 0, 0, 0, 0, "", List.of(), List.of()),
-        List.of());
+        List.of(),
+        StoreClock.UNKNOWN);
   }
 
   /** Returns the report of a node in term 1 that has just started. */

@@ -13,6 +13,7 @@ import io.raftkv.application.api.admin.Alarm;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
 import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.api.admin.NodeCondition;
+import io.raftkv.application.clock.StoreClock;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.NewerFormatException;
 import io.raftkv.application.port.log.LeaseRenewer;
@@ -50,7 +51,8 @@ final class PeerMessageTest {
           1_800_000_000_000L,
           6,
           null,
-          List.of());
+          List.of(),
+          StoreClock.UNKNOWN);
   private static final PeerStatus NOBODY =
       new PeerStatus(
           "ä",
@@ -72,7 +74,8 @@ final class PeerMessageTest {
           0,
           -1,
           null,
-          List.of());
+          List.of(),
+          StoreClock.UNKNOWN);
 
   private static final PeerStatus CONDITION =
       PeerStatuses.with(
@@ -200,13 +203,14 @@ final class PeerMessageTest {
   }
 
   /**
-   * Older versions end before the security settings, the addresses of further APIs, or the
-   * condition.
+   * Older versions end before the store's time, the security settings, the addresses of further
+   * APIs, or the condition.
    */
   @Test
   void reportOfAnOlderVersionIsRead() throws MalformedBytesException {
     byte[] report = new PeerMessage.Report(REPORT).toBytes();
-    for (int missing : new int[] {Integer.BYTES, 2 * Integer.BYTES, 2 * Integer.BYTES + 1}) {
+    for (int beforeTime : new int[] {0, Integer.BYTES, 2 * Integer.BYTES, 2 * Integer.BYTES + 1}) {
+      int missing = beforeTime + Long.BYTES;
       int length = report.length - missing;
       ByteBuffer older = ByteBuffer.allocate(length).put(report, 0, length);
       older.putInt(2, older.getInt(2) - missing);
@@ -242,8 +246,9 @@ final class PeerMessageTest {
     assertConditionWithout(Long.BYTES + Integer.BYTES + newer.commit().length(), report.toBytes());
   }
 
-  private static void assertConditionWithout(int missing, byte[] bytes)
+  private static void assertConditionWithout(int beforeTime, byte[] bytes)
       throws MalformedBytesException {
+    int missing = beforeTime + Long.BYTES;
     ByteBuffer older = ByteBuffer.wrap(Arrays.copyOf(bytes, bytes.length - missing));
     older.putInt(2, older.getInt(2) - missing);
     assertEquals(new PeerMessage.Report(CONDITION), PeerMessage.of(older.array()));

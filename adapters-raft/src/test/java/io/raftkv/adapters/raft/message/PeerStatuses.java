@@ -4,6 +4,7 @@ import io.raftkv.adapters.raft.log.LogPosition;
 import io.raftkv.adapters.raft.member.Incarnation;
 import io.raftkv.adapters.raft.member.Release;
 import io.raftkv.application.api.admin.NodeCondition;
+import io.raftkv.application.clock.StoreClock;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +36,8 @@ public final class PeerStatuses {
         0,
         end.term(),
         null,
-        List.of());
+        List.of(),
+        StoreClock.UNKNOWN);
   }
 
   /** Returns the same report with this condition. */
@@ -69,6 +71,7 @@ public final class PeerStatuses {
         report.clockMillis(),
         report.lastLogTerm(),
         condition,
-        settings);
+        settings,
+        StoreClock.UNKNOWN);
   }
 }

@@ -13,6 +13,7 @@ import io.raftkv.adapters.raft.options.TestMemory;
 import io.raftkv.adapters.raft.replica.Members;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import io.raftkv.application.api.admin.Leadership;
+import io.raftkv.application.clock.StoreClock;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -50,7 +51,8 @@ final class RemovalCheckTest {
         0,
         2,
         null,
-        List.of());
+        List.of(),
+        StoreClock.UNKNOWN);
   }
 
   private boolean followsTwice(PeerStatus... reports) {

@@ -30,6 +30,9 @@ public sealed interface ReadFailure
   /** The store's clock has not passed the time yet. */
   record FutureTime(long nowMillis) implements ReadFailure {}
 
+  /** A clock was wrong, so the time may mean any revision from the first to the last. */
+  record AmbiguousTime(long firstRevision, long lastRevision) implements ReadFailure {}
+
   /** The caller may not read the keys. The reply does not reveal whether they exist. */
   record Denied(Denial why) implements ReadFailure {}
 

@@ -87,8 +87,8 @@ public interface Replication {
    * @param leaderCommitIndex the last commit index that the leader has reported; 0 without a recent
    *     report
    * @param mismatches the number of other nodes whose state after the same entry differs
-   * @param clockAheadMillis how far this node's clock is ahead of those of most members; negative
-   *     if it is behind
+   * @param clockAheadMillis how far this node's clock is ahead of the store's time; negative if it
+   *     is behind
    * @param cannotCallLeader whether the node follows a leader that does not answer its calls
    */
   record Participation(

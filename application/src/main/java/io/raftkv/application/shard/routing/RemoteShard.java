@@ -94,9 +94,8 @@ record RemoteShard(LocalReplicas groups, Shard shard) implements ShardHandle {
   @Override
   public <R> CompletableFuture<R> write(
       RequestContext context, KvRequest.Write<R> request, long nextEpoch) {
-    KvRequest.Write<R> sent = ClusterTime.fromLocal(groups, request);
     return client()
-        .send(shard, new ShardRequest.Execute(context, sent, nextEpoch), request.id() != null)
+        .send(shard, new ShardRequest.Execute(context, request, nextEpoch), request.id() != null)
         .thenApply(
             response -> {
               R reply =

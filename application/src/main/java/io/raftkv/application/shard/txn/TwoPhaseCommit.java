@@ -7,7 +7,6 @@ import io.raftkv.application.api.kv.OrderedTxnReply;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.api.kv.TxnReply;
 import io.raftkv.application.lease.MissingLeases;
-import io.raftkv.application.shard.routing.ClusterTime;
 import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.application.shard.routing.LocalShard;
 import io.raftkv.application.shard.routing.ReadRouter;
@@ -87,7 +86,7 @@ public final class TwoPhaseCommit<R> {
     this.counts = counts;
     this.retries = new RetryBudget(groups);
     this.route = route;
-    this.request = ClusterTime.fromLocal(groups, request);
+    this.request = request;
     route.holders().forEach((group, ranges) -> keys.put(group, KeyRanges.of(ranges)));
     this.primary = keys.keySet().iterator().next();
     this.leases = request.leases().distinct().toList();

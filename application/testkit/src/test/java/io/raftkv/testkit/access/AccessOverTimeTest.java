@@ -136,8 +136,7 @@ final class AccessOverTimeTest {
             RealTime.environment(clock),
             Long.MAX_VALUE,
             LeaseRenewer.NONE,
-            ValueLog.NONE,
-            clock);
+            ValueLog.NONE);
     store.open();
     WatchHub hub =
         new WatchHub(

@@ -2,10 +2,10 @@ package io.raftkv.simulation.clients;
 
 import io.raftkv.application.admission.Admission;
 import io.raftkv.application.api.auth.Credentials;
+import io.raftkv.application.clock.StoreClock;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.ApiKey;
-import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.simulation.cluster.Server;
 import io.raftkv.simulation.engine.RareEvent;
 import java.util.ArrayList;
@@ -70,8 +70,8 @@ final class ApiKeyClient implements Client {
   }
 
   private void noteUse(Server server) {
-    usedMillis.add(server.process().clock().millis());
-    if (Math.abs(server.process().clockErrorMillis()) > CommandBatch.CLOCKS_APART_MILLIS) {
+    usedMillis.add(server.clock().millis());
+    if (server.clock().settledMillis() == StoreClock.UNKNOWN) {
       correctedMillis.add(workload.simulator.millis());
     }
   }

@@ -45,8 +45,7 @@ final class KeyClient implements Client {
     }
     Duration timeToLive = Duration.ofMillis(workload.random.between(100, 8_000));
     Operation operation =
-        workload.judge.invoke(
-            user, requests.next(server.process().clock(), timeToLive), timeToLive);
+        workload.judge.invoke(user, requests.next(server.clock(), timeToLive), timeToLive);
     workload.attempt(operation, server);
     if (operation.mayBeRepeated()) {
       for (int retries = workload.random.nextInt(4);

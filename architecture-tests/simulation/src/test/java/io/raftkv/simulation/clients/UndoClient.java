@@ -151,8 +151,7 @@ record UndoClient(Workload workload) implements Client {
             .stream()
                 .map(
                     each ->
-                        ClockCorrection.between(
-                            each.process().clock().millis(), workload.simulator.millis()))
+                        ClockCorrection.between(each.clock().millis(), workload.simulator.millis()))
                 .anyMatch(correction -> correction.millis() != 0);
     List<Command.Change> changes =
         plan.stream()

@@ -76,9 +76,6 @@ public final class FaultInjector {
     cluster.network().reconnect();
     cluster.network().disturb(0, 0);
     for (Node node : cluster.nodes()) {
-      if (isOffByHours(node)) {
-        node.crash();
-      }
       node.setClockError(0);
       node.disk().slowDown(Duration.ZERO);
       node.start();
@@ -115,7 +112,7 @@ public final class FaultInjector {
               .filter(group -> node.name().equals(group.leaderName()))
               .forEach(SimulatedGroup::electAnother);
       case CLOCK_JUMP -> jumpClock(node);
-      case CLOCK_OFF_BY_HOURS -> restartWithWrongClock(node);
+      case CLOCK_OFF_BY_HOURS -> setWrongClock(node);
       case WIPE -> wipe(node, time);
       case REMOVAL -> remove(node);
     }
@@ -183,12 +180,15 @@ public final class FaultInjector {
     }
   }
 
-  /** Lets one node at most start with a clock that the others must contradict. */
-  private void restartWithWrongClock(Node node) {
+  /** Lets one node at most start or go on with a clock that the others must contradict. */
+  private void setWrongClock(Node node) {
     if (cluster.nodes().stream().noneMatch(FaultInjector::isOffByHours)) {
       simulator.count(RareEvent.CLOCK_OFF_BY_HOURS);
-      crash(node, Duration.ofMillis(100));
-      node.setClockError(Duration.ofHours(random.oneOf(-2, 2)).toMillis());
+      if (random.nextBoolean()) {
+        crash(node, Duration.ofMillis(100));
+      }
+      long hours = random.oneOf(2, 24, 87_600);
+      node.setClockError(Duration.ofHours(random.nextBoolean() ? hours : -hours).toMillis());
     }
   }
 

@@ -409,7 +409,7 @@ class ScenarioTest {
   }
 
   private void checkTimeToLive(Server server, String... keys) {
-    long deadline = server.process().clock().millis() + 60_000;
+    long deadline = server.clock().millis() + 60_000;
     KvRequest.Batch batch =
         new KvRequest.Batch(
             Stream.of(keys)

@@ -22,9 +22,11 @@ import io.raftkv.application.api.auth.Credentials;
 import io.raftkv.application.api.auth.Roles;
 import io.raftkv.application.batching.WriteTurns;
 import io.raftkv.application.budget.SharedLimit;
+import io.raftkv.application.clock.StoreClock;
 import io.raftkv.application.fairness.ClientRequest;
 import io.raftkv.application.fairness.Fairness;
 import io.raftkv.application.group.Group;
+import io.raftkv.application.health.HealthEvaluator;
 import io.raftkv.application.health.HealthMonitor;
 import io.raftkv.application.health.ReadWarmup;
 import io.raftkv.application.health.Readiness;
@@ -104,6 +106,7 @@ public final class Server implements ReplicaFactory {
   private final Settings settings;
   private final SimulatedProcess process;
   private final NodeDisk disk;
+  private final StoreClock clock;
   private final Environment environment;
   private final SimulatedExecutor watching;
   private final SharedLimit writes;
@@ -128,7 +131,8 @@ public final class Server implements ReplicaFactory {
     this.process = process;
     this.disk = disk;
     SeededRandom random = process.simulator().random();
-    environment = new Environment(process.clock(), process, random, random);
+    clock = StoreClock.of(process.name(), process.clock(), process::nanoTime);
+    environment = new Environment(clock, process, random, random);
     watching = new SimulatedExecutor(process);
     values = new ValueDisk(cluster, this, disk);
     erasures = new ErasureState(values, this::log);
@@ -138,6 +142,7 @@ public final class Server implements ReplicaFactory {
             1, () -> process.nanoTime() / 1_000_000_000 % 4 == 0, process); // busy now and then
 
     first = create(0, Map.of(), 0);
+    clock.belongTo(() -> cluster.group(0).members().stream().filter(this::isVoter).toList());
     host =
         new ReplicaHost(
             first,
@@ -189,11 +194,12 @@ public final class Server implements ReplicaFactory {
     Group group =
         new Group(
             settings.group(shard, shards, files, writes, turns),
-            _ -> new SimulatedReplica(log, process, disk, files::beforeSnapshot),
+            _ -> new SimulatedReplica(log, process, disk, clock, files::beforeSnapshot),
             shard == 0 ? new CaffeinePointReadCache(1_000, Duration.ZERO) : new NoPointReadCache(),
             environment,
             watching,
             new FailingWatchObserver(process.simulator()));
+    group.heed(clock, shard == 0);
     if (name().hashCode() % 2 != 0) {
       group.stateMachine().sliceKeys(1); // the hashes compare its bulk removals with plain ones
     }
@@ -257,8 +263,30 @@ public final class Server implements ReplicaFactory {
     tasks(readiness, reads).start(new SimulatedTaskThreads(process));
     readiness.enter(Readiness.Phase.SERVING);
     process.every(SECOND, values::collect);
+    compareClocks();
+    process.every(HealthEvaluator.PERIOD, this::compareClocks);
     process.start(this::joinWhileNoMember);
     return true;
+  }
+
+  private boolean isVoter(String member) {
+    return !cluster.group(0).learners().contains(member);
+  }
+
+  /** Reads the clocks of the servers within reach, as the exchange of reports does. */
+  private void compareClocks() {
+    for (Server other : cluster.servers()) {
+      if (!other.equals(this) && cluster.network().connects(process, other.process)) {
+        clock.compare(
+            other.name(), clock.nanoTime(), other.clock.wallMillis(), other.clock.settledMillis());
+      }
+    }
+    clock.adjust();
+  }
+
+  /** Returns the store's time at this server. */
+  public StoreClock clock() {
+    return clock;
   }
 
   private NodeTasks tasks(Readiness readiness, ReadWarmup reads) {
@@ -283,7 +311,7 @@ public final class Server implements ReplicaFactory {
                     settings.eraseInterval(),
                     erasures,
                     host::all,
-                    process.clock(),
+                    clock,
                     process::nanoTime,
                     this::log))
             : Optional.empty(),

@@ -4,6 +4,7 @@ import io.raftkv.adapters.storage.codec.StorageBatchCodec;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.SnapshotReply;
+import io.raftkv.application.clock.StoreClock;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.log.AppendReply;
 import io.raftkv.application.port.log.BatchCodec;
@@ -20,7 +21,6 @@ import io.raftkv.simulation.engine.SimulatedProcess;
 import io.raftkv.simulation.engine.Simulator;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -41,6 +41,7 @@ public final class SimulatedReplica implements Replication, ReplicatedLog {
   final SimulatedGroup group;
   private final SimulatedProcess process;
   private final NodeDisk disk;
+  private final StoreClock clock;
   final Runnable beforeSnapshot;
   private final Simulator simulator;
   private final ReplicaReads reads;
@@ -60,10 +61,15 @@ public final class SimulatedReplica implements Replication, ReplicatedLog {
    * @param beforeSnapshot runs before the image of each snapshot is taken
    */
   public SimulatedReplica(
-      SimulatedGroup group, SimulatedProcess process, NodeDisk disk, Runnable beforeSnapshot) {
+      SimulatedGroup group,
+      SimulatedProcess process,
+      NodeDisk disk,
+      StoreClock clock,
+      Runnable beforeSnapshot) {
     this.group = group;
     this.process = process;
     this.disk = disk;
+    this.clock = clock;
     this.beforeSnapshot = beforeSnapshot;
     this.simulator = group.simulator;
     this.files = disk.get(group.id);
@@ -284,7 +290,9 @@ public final class SimulatedReplica implements Replication, ReplicatedLog {
   }
 
   private CompletableFuture<Optional<AppendReply>> propose(CommandBatch batch) {
-    return propose(batch.withLeaderTime(clock().millis()), null);
+    return clock.settle()
+        ? propose(batch.withLeaderTime(clock.millis()), null)
+        : CompletableFuture.completedFuture(Optional.empty());
   }
 
   /** Appends an entry as the leader. The reply is empty if it will never be committed. */
@@ -333,13 +341,9 @@ public final class SimulatedReplica implements Replication, ReplicatedLog {
         : CompletableFuture.completedFuture(new SnapshotReply.Refused(refusal));
   }
 
-  /** Returns the node's clock, unless that is so far off that the other nodes contradict it. */
   @Override
   public InstantSource clock() {
-    return () ->
-        Math.abs(process.clockErrorMillis()) > CommandBatch.CLOCKS_APART_MILLIS
-            ? Instant.ofEpochMilli(simulator.millis())
-            : process.clock().instant();
+    return clock;
   }
 
   @Override

@@ -20,6 +20,7 @@ import io.raftkv.adapters.storage.wal.WalObserver;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.api.admin.NodeCondition;
+import io.raftkv.application.clock.StoreClock;
 import io.raftkv.application.health.AlarmRules;
 import io.raftkv.application.health.Alarms;
 import io.raftkv.application.port.log.BatchCodec;
@@ -71,6 +72,8 @@ final class TestNodes implements AutoCloseable {
   private final Map<String, NodeCondition> conditions = new ConcurrentHashMap<>();
   private final Map<String, Alarms> alarms = new HashMap<>();
   private final Map<String, List<String>> lostWrites = new ConcurrentHashMap<>();
+  private final Map<String, Duration> clockErrors = new ConcurrentHashMap<>();
+  private boolean hasRunningClocks;
   private boolean hasValueFiles;
   private Duration heartbeatTimeout = Duration.ofMillis(600);
 
@@ -131,6 +134,12 @@ final class TestNodes implements AutoCloseable {
     clocks.put(name, time);
   }
 
+  /** Gives the nodes that start from now on a server's clock, and sets this one's error. */
+  void clockAheadBy(String name, Duration error) {
+    hasRunningClocks = true;
+    clockErrors.put(name, error);
+  }
+
   /** Makes the node report this preference from now on. */
   void prefers(String name, LeaderPreference preference) {
     conditions.put(
@@ -186,7 +195,16 @@ final class TestNodes implements AutoCloseable {
             data, DataKeys.none(), values, snapshotEvery, () -> 1, WalObserver.NONE),
         codec(name),
         RaftObserver.NONE,
-        () -> clocks.getOrDefault(name, LONG_AGO));
+        clockOf(name));
+  }
+
+  private StoreClock clockOf(String name) {
+    return hasRunningClocks
+        ? StoreClock.of(
+            name,
+            () -> Instant.now().plus(clockErrors.getOrDefault(name, Duration.ZERO)),
+            System::nanoTime)
+        : StoreClock.trusting(name, () -> clocks.getOrDefault(name, LONG_AGO), System::nanoTime);
   }
 
   /** Starts the node with an unchanged state. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.raft.RaftGroup;
+import io.raftkv.application.clock.StoreClock;
 import io.raftkv.application.port.log.AppendReply;
 import io.raftkv.application.port.log.LogStart;
 import io.raftkv.domain.command.Command;
@@ -122,6 +123,28 @@ final class WrongClockTest {
     assertTrue(
         Math.abs(node.participation().clockAheadMillis()) < MINUTE.toMillis(),
         "the correction is noticed at once");
+  }
+
+  @Test
+  void aServerThatStartsWithAWrongClockBesideOneMemberTakesThatMembersTime() throws IOException {
+    nodes.close();
+    nodes = new TestNodes(folder.resolve("running"), 1_000_000).named("n1", "n2", "n3");
+    for (String name : NAMES) {
+      nodes.clockAheadBy(name, Duration.ZERO);
+      nodes.start(name, nodes.together());
+    }
+    write("n1", Instant.now());
+    assertTimeOfAll(Instant.now());
+    TestNodes.await("n1 knows the time", ((StoreClock) nodes.get("n1").node().clock())::settle);
+    nodes.stop("n3");
+    nodes.stop("n2");
+
+    nodes.clockAheadBy("n2", Duration.ofDays(3_650));
+    RaftGroup node = nodes.start("n2", nodes.together()).node();
+
+    TestNodes.await("n2 takes the time", () -> nodes.alarms("n2").startsWith("clock_wrong: "));
+    assertTrue(Duration.between(Instant.now(), node.clock().instant()).abs().compareTo(MINUTE) < 0);
+    assertEquals("", nodes.alarms("n1"));
   }
 
   @Test

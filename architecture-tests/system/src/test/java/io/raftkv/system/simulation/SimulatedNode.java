@@ -19,6 +19,7 @@ import io.raftkv.adapters.storage.value.ValueOptions;
 import io.raftkv.adapters.storage.wal.WalObserver;
 import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.api.admin.NodeCondition;
+import io.raftkv.application.clock.StoreClock;
 import io.raftkv.application.port.log.LogStart;
 import io.raftkv.application.port.log.SnapshotStore;
 import io.raftkv.domain.dedup.RequestLimits;
@@ -200,7 +201,7 @@ final class SimulatedNode {
             store,
             new StorageBatchCodec(),
             RaftObserver.NONE,
-            InstantSource.system());
+            StoreClock.of(name, InstantSource.system(), System::nanoTime));
     var state = new StateMachine(WITH_BLOCKS, RequestLimits.STANDARD, values, ChangeListener.NONE);
     LogStart start = group.start(RecordingState.of(state, entry -> history.applied(name, entry)));
     if (start instanceof LogStart.Refused(String reason)) {

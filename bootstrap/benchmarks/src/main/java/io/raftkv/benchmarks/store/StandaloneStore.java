@@ -98,8 +98,7 @@ public final class StandaloneStore implements AutoCloseable {
             SystemScheduler.environment(clock),
             Long.MAX_VALUE,
             LeaseRenewer.NONE,
-            ValueLog.NONE,
-            clock);
+            ValueLog.NONE);
     store.open();
     return new StandaloneStore(log, store);
   }

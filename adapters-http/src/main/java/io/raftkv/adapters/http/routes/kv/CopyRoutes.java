@@ -82,7 +82,7 @@ public final class CopyRoutes {
                 new Outcome.PreconditionFailed(0, found.version(), found.modRevision());
             throw RequestException.of(Problems.of(new WriteReply.Applied(changed)));
           }
-          Command.Change put = call.store().deadlines().toLocal(put(call, to, found));
+          Command.Change put = put(call, to, found);
           Command.Change delete =
               new Command.Delete(from, new Precondition.RevisionIn(List.of(found.modRevision())));
           call.awaitOnWorker(

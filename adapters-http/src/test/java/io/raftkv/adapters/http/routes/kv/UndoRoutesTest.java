@@ -68,6 +68,38 @@ final class UndoRoutesTest extends HttpTestCase {
   }
 
   @Test
+  void refusesATimeThatTheStoreHasPassedTwice() throws IOException {
+    put("/keys/a", "ancient");
+    server.millis.addAndGet(3_600_000);
+    for (int i = 0; i < 10; i++) {
+      put("/keys/other", "1");
+    }
+    server.millis.addAndGet(-3_590_000);
+    put("/keys/a", "good");
+    String moment = tick();
+    put("/keys/a", "accident");
+
+    RawHttp.Response response = get("/keys/a?at=" + moment);
+    assertError(400, "ambiguous_time", response);
+    assertTrue(response.text().contains("any revision from 1 to 13"), response.text());
+  }
+
+  @Test
+  void refusesATimeWithASecondMeaningUnlessNothingHasChangedBetween() throws IOException {
+    put("/keys/a", "old");
+    String early = tick();
+    long other = server.millis.get();
+    String same = tick();
+    put("/keys/a", "new");
+    String late = tick();
+    server.live().store().interpretTimes(_ -> List.of(other));
+
+    assertEquals("old", get("/keys/a?at=" + early).text());
+    assertEquals("old", get("/keys/a?at=" + same).text());
+    assertError(400, "ambiguous_time", get("/keys/a?at=" + late));
+  }
+
+  @Test
   void refusesTimesOutsideTheHistory() throws IOException {
     put("/keys/a", "1");
     String gone = tick();

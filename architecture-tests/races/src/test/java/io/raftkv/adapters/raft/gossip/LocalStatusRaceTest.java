@@ -14,6 +14,7 @@ import io.raftkv.adapters.raft.network.PeerNetwork;
 import io.raftkv.adapters.raft.options.StartMode;
 import io.raftkv.adapters.raft.replica.AppliedIndex;
 import io.raftkv.adapters.raft.replica.RacingReplica;
+import io.raftkv.application.clock.StoreClock;
 import io.raftkv.races.Fields;
 import io.raftkv.races.Race;
 import java.nio.file.Path;
@@ -67,6 +68,6 @@ final class LocalStatusRaceTest {
         new ServingState("shard"),
         node.current,
         new AppliedIndex(),
-        InstantSource.fixed(Instant.EPOCH));
+        StoreClock.trusting("n1", InstantSource.fixed(Instant.EPOCH), () -> 0));
   }
 }

@@ -67,7 +67,8 @@ public final class EtcdErrors {
     return switch (failure) {
       case ReadFailure.Compacted _, ReadFailure.TimeCompacted _ -> COMPACTED;
       case ReadFailure.Damaged _ -> error(Status.DATA_LOSS, Problems.of(failure).message());
-      case ReadFailure.NotYet _, ReadFailure.FutureTime _ -> FUTURE_REVISION;
+      case ReadFailure.NotYet _, ReadFailure.FutureTime _, ReadFailure.AmbiguousTime _ ->
+          FUTURE_REVISION;
       case ReadFailure.Denied(Denial why) -> of(why);
       case ReadFailure.Refused(Refusal why) -> of(why);
     };

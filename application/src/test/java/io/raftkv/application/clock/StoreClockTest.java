@@ -1,0 +1,307 @@
+package io.raftkv.application.clock;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class StoreClockTest {
+  private static final long SECOND = 1_000;
+  private static final long MINUTE = 60 * SECOND;
+  private static final long HOUR = 60 * MINUTE;
+  private static final long DAY = 24 * HOUR;
+  private static final long TEN_YEARS = 3_650 * DAY;
+  private static final long LASTING = StoreClock.LASTING.toMillis();
+  private static final List<String> THREE = List.of("n1", "n2", "n3");
+
+  private final Map<String, Machine> running = new TreeMap<>();
+  private List<String> voters = List.of("n1");
+  private long now = 1_800_000_000_000L;
+  private long log = now;
+
+  /** A machine whose wall clock has an error, and whose monotonic clock may have lost time. */
+  private final class Machine {
+    final StoreClock clock;
+    long error;
+    long lost;
+
+    Machine(String name, long firstError) {
+      error = firstError;
+      // The origin lets the monotonic clock overflow soon.
+      long origin = Long.MAX_VALUE - 5_000_000_000L - now * 1_000_000;
+      clock =
+          StoreClock.of(
+              name,
+              () -> Instant.ofEpochMilli(now + error),
+              () -> origin + (now - lost) * 1_000_000);
+      clock.belongTo(() -> voters);
+      clock.startAfter(() -> log);
+    }
+
+    /** Returns how far the store's time is ahead of the true one. */
+    long lead() {
+      return clock.millis() - now;
+    }
+  }
+
+  private Machine start(String name, long error) {
+    Machine machine = new Machine(name, error);
+    running.put(name, machine);
+    return machine;
+  }
+
+  private void startThree() {
+    voters = THREE;
+    THREE.forEach(name -> start(name, 0));
+    run(SECOND);
+  }
+
+  private Machine machine(String name) {
+    return Objects.requireNonNull(running.get(name));
+  }
+
+  /** Lets time pass, in which all machines compare their clocks each second. */
+  private void run(long millis) {
+    for (long passed = 0; passed < millis; passed += SECOND) {
+      now += SECOND;
+      for (Machine one : running.values()) {
+        running.forEach(
+            (name, other) ->
+                one.clock.compare(
+                    name,
+                    one.clock.nanoTime(),
+                    other.clock.wallMillis(),
+                    other.clock.settledMillis()));
+        one.clock.adjust();
+      }
+    }
+  }
+
+  private void assertAllAhead(long millis) {
+    running.forEach((name, one) -> assertEquals((double) millis, (double) one.lead(), 1, name));
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {MINUTE, -MINUTE, DAY, -DAY, TEN_YEARS, -TEN_YEARS})
+  void aLoneServerIgnoresAJumpThatDoesNotLast(long error) {
+    Machine alone = start("n1", 0);
+    run(SECOND);
+    alone.error = error;
+    run(LASTING - SECOND);
+    assertAllAhead(0);
+    assertEquals(error, alone.clock.aheadMillis());
+
+    alone.error = 0;
+    run(SECOND);
+    assertEquals(0, alone.clock.aheadMillis());
+    assertEquals(List.of(), alone.clock.otherMeanings(now - SECOND));
+    assertTrue(alone.clock.vouchesFor(Duration.ofDays(1)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {MINUTE, DAY, -DAY})
+  void aLoneServerFollowsALastingJumpButAgesItsHistoryByElapsedTime(long error) {
+    Machine alone = start("n1", 0);
+    run(SECOND);
+    alone.error = error;
+    run(LASTING + SECOND);
+    assertAllAhead(error);
+
+    run(HOUR - SECOND);
+    assertFalse(alone.clock.vouchesFor(Duration.ofHours(1)));
+    run(SECOND);
+    assertTrue(alone.clock.vouchesFor(Duration.ofHours(1)));
+  }
+
+  @Test
+  void aLeadOfMinutesIsLostWithoutGoingBack() {
+    Machine alone = start("n1", 0);
+    run(SECOND);
+    alone.error = -5 * MINUTE;
+    for (long passed = 0; passed < LASTING + 11 * MINUTE; passed += SECOND) {
+      long before = alone.clock.millis();
+      run(SECOND);
+      assertTrue(alone.clock.millis() > before);
+    }
+    assertAllAhead(-5 * MINUTE);
+  }
+
+  @Test
+  void aSmallStepIsFollowedAtOnce() {
+    Machine alone = start("n1", 0);
+    run(SECOND);
+    alone.error = 1_500;
+    run(SECOND);
+    assertAllAhead(1_500);
+    assertTrue(alone.clock.vouchesFor(Duration.ofDays(1)));
+  }
+
+  @Test
+  void aServerNeverStartsBeforeItsLog() {
+    Machine alone = start("n1", -2 * DAY);
+    assertTrue(alone.clock.settle());
+    assertAllAhead(0);
+    assertEquals(-2 * DAY, alone.clock.aheadMillis());
+  }
+
+  @Test
+  void theTimeOfAStopCountsButErasesNoHistoryUntilTheClockHasLasted() {
+    now += 3 * DAY;
+    Machine alone = start("n1", 0);
+    run(LASTING);
+    assertAllAhead(0);
+    assertFalse(alone.clock.vouchesFor(Duration.ofDays(1)));
+    assertTrue(alone.clock.vouchesFor(Duration.ofMinutes(1)));
+    run(SECOND);
+    assertTrue(alone.clock.vouchesFor(Duration.ofDays(1)));
+  }
+
+  @Test
+  void aStartWithAClockThatIsSoonCorrectedErasesNoHistory() {
+    Machine alone = start("n1", TEN_YEARS);
+    run(MINUTE);
+    alone.error = 0;
+    for (long passed = 0; passed < 2 * LASTING; passed += SECOND) {
+      run(SECOND);
+      assertFalse(alone.clock.vouchesFor(Duration.ofDays(1)));
+    }
+    assertAllAhead(0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {HOUR, -HOUR})
+  void aTimeHasTwoMeaningsWhileAndAfterTheClocksDisagree(long error) {
+    Machine alone = start("n1", 0);
+    run(MINUTE);
+    alone.error = error;
+    run(MINUTE);
+    long moment = now - 10 * SECOND;
+    assertEquals(List.of(moment), alone.clock.otherMeanings(moment + error));
+    assertEquals(List.of(), alone.clock.otherMeanings(moment));
+
+    run(LASTING + 3 * HOUR);
+    assertEquals(List.of(moment), alone.clock.otherMeanings(moment + error));
+    assertEquals(List.of(), alone.clock.otherMeanings(alone.clock.millis()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {MINUTE, -MINUTE, DAY, -DAY, TEN_YEARS, -TEN_YEARS})
+  void oneWrongClockNeverMovesAClusterWithAMemberDown(long error) {
+    startThree();
+    running.remove("n3");
+    machine("n1").error = error;
+    run(2 * LASTING);
+    assertAllAhead(0);
+    assertEquals(0, machine("n2").clock.aheadMillis());
+
+    start("n1", error);
+    run(2 * LASTING);
+    assertAllAhead(0);
+    assertEquals((double) error, (double) machine("n1").clock.aheadMillis(), 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {MINUTE, DAY, -DAY, TEN_YEARS, -TEN_YEARS})
+  void twoOfThreeMembersThatStartTogetherTakeTheRightClock(long error) {
+    voters = THREE;
+    now += HOUR;
+    start("n1", error);
+    start("n2", 0);
+    run(2 * SECOND);
+    assertAllAhead(0);
+  }
+
+  @Test
+  void aMemberHasNoTimeUntilItKnowsAMajorityAndItsLog() {
+    voters = THREE;
+    log = StoreClock.UNKNOWN;
+    Machine first = start("n1", 0);
+    run(SECOND);
+    assertFalse(first.clock.settle());
+    assertFalse(first.clock.vouchesFor(Duration.ZERO));
+    start("n2", 0);
+    run(SECOND);
+    assertEquals(StoreClock.UNKNOWN, first.clock.settledMillis());
+    log = now;
+    assertTrue(first.clock.settle());
+  }
+
+  @Test
+  void aClusterFollowsItsMajorityOnlyOnceTheJumpHasLasted() {
+    startThree();
+    machine("n1").error = DAY;
+    machine("n2").error = DAY;
+    run(LASTING - MINUTE);
+    start("n2", DAY);
+    run(MINUTE - SECOND);
+    assertAllAhead(0);
+    run(3 * SECOND);
+    assertAllAhead(DAY);
+  }
+
+  @Test
+  void aPausedMemberCatchesUpAtOnce() {
+    startThree();
+    machine("n2").lost = 45 * SECOND;
+    run(SECOND);
+    assertAllAhead(0);
+    assertEquals(List.of(), machine("n2").clock.otherMeanings(now));
+  }
+
+  @Test
+  void aSlowResponseMovesNothing() {
+    startThree();
+    StoreClock clock = machine("n1").clock;
+    long asked = clock.nanoTime();
+    long shown = now;
+    now += HOUR;
+    clock.compare("n2", asked, shown, shown);
+    clock.compare("n3", asked, shown, shown);
+    clock.adjust();
+    assertAllAhead(0);
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+  void noRestartsOrJumpsOfOneClockMoveTheTime(long seed) {
+    SplittableRandom random = new SplittableRandom(seed);
+    startThree();
+    long error = 0;
+    for (int step = 0; step < 60; step++) {
+      String name = THREE.get(random.nextInt(3));
+      if (random.nextBoolean()) {
+        error = random.nextLong(-TEN_YEARS, TEN_YEARS) >> random.nextInt(36);
+      }
+      if (running.size() == 3 && random.nextBoolean()) {
+        running.remove(name);
+      } else if (running.size() == 3 || !running.containsKey(name)) {
+        start(name, 0);
+      }
+      if (running.containsKey("n1")) {
+        machine("n1").error = error;
+      }
+      run(random.nextLong(SECOND, 2 * LASTING) >> random.nextInt(8));
+      running.values().forEach(one -> assertEquals(0.0, (double) one.lead(), 2_000));
+    }
+  }
+
+  @Test
+  void aTestsClockCountsAtOnce() {
+    StoreClock clock = StoreClock.trusting("n1", () -> Instant.ofEpochMilli(now), () -> 0);
+    now += TEN_YEARS;
+    assertEquals(now, clock.millis());
+    assertTrue(clock.vouchesFor(Duration.ofDays(1)));
+    now -= DAY;
+    assertEquals(now, clock.millis());
+  }
+}
