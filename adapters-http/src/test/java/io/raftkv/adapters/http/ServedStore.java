@@ -337,6 +337,11 @@ public final class ServedStore implements AutoCloseable {
     return new RawHttp(endpoint.address(), clientContext());
   }
 
+  /** Sets the other times that the store takes each time to mean, too. */
+  public void alsoMeans(List<Long> millis) {
+    live.store().interpretTimes(_ -> millis);
+  }
+
   @Override
   public void close() {
     live.watches().stop();

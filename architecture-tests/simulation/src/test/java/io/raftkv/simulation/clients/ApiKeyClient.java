@@ -57,8 +57,9 @@ final class ApiKeyClient implements Client {
   }
 
   private void follow(Server server, Admission decision) {
+    noteUse(server); // a node may accept the key, and then put the request off or be unavailable
     switch (decision) {
-      case Admission.Granted _ -> noteUse(server);
+      case Admission.Granted _ -> {}
       case Admission.Later(var reply, var next) -> {
         var _ = reply.thenAccept(known -> follow(server, next.apply(known)));
       }

@@ -92,7 +92,7 @@ final class UndoRoutesTest extends HttpTestCase {
     String same = tick();
     put("/keys/a", "new");
     String late = tick();
-    server.live().store().interpretTimes(_ -> List.of(other));
+    server.alsoMeans(List.of(other));
 
     assertEquals("old", get("/keys/a?at=" + early).text());
     assertEquals("old", get("/keys/a?at=" + same).text());
