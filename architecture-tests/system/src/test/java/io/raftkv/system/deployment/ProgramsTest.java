@@ -108,6 +108,35 @@ final class ProgramsTest {
     }
   }
 
+  private List<String> flagsOf(String program, String toolOptions) throws Exception {
+    return jvm.run(folder, Map.of("JAVA_TOOL_OPTIONS", toolOptions), "bin/" + program).lines();
+  }
+
+  @Test
+  void noFlagOfOursExcludesOneOfTheUsers() throws Exception {
+    FakeJvm.install(folder);
+    for (String program : PROGRAMS) {
+      List<String> lines = flagsOf(program, "-XX:+UseParallelGC -Xshare:off");
+      assertFalse(
+          lines.stream().anyMatch(line -> line.matches("-XX:\\+Use(Serial|G1)GC|cache .+")),
+          lines::toString);
+    }
+  }
+
+  @Test
+  void aLaterJavaGetsNoDiagnosticOrExperimentalFlags() throws Exception {
+    FakeJvm.install(folder);
+    assertTrue(flagsOf("kvstore", "").contains("-XX:+UnlockExperimentalVMOptions"));
+    Files.writeString(folder.resolve("a Java's $HOME/release"), "JAVA_VERSION=\"29.0.1\"\n");
+    for (String program : PROGRAMS) {
+      List<String> lines = flagsOf(program, "");
+      assertTrue(lines.contains("-XX:+UseCompactObjectHeaders"), lines::toString);
+      assertFalse(
+          lines.stream().anyMatch(line -> line.matches("-XX:\\+Unlock.*|.*Ratio=.*|cache .+")),
+          lines::toString);
+    }
+  }
+
   @Test
   void flagsInVariablesAreNoFilePatterns() throws Exception {
     FakeJvm.install(folder.resolve("dist"));

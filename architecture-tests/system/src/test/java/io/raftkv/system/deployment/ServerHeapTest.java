@@ -40,6 +40,7 @@ final class ServerHeapTest {
     "KVSTORE_OPTS, -XX:MaxHeapSize=64M, -Xms65536k",
     "KVSTORE_OPTS, -Xmx64m -Xmx1T, -Xms96m",
     "KVSTORE_OPTS, -Xmxmuch, -Xms96m",
+    "KVSTORE_OPTS, -XX:MaxRAM=128m, -Xms65536k",
     "JAVA_TOOL_OPTIONS, -Xmx64m, -Xms65536k",
     "JDK_JAVA_OPTIONS, -Xmx64m, -Xms65536k"
   })
@@ -57,6 +58,10 @@ final class ServerHeapTest {
     "KVSTORE_OPTS, -Xmx256m, -XX:+UseG1GC",
     "KVSTORE_OPTS, -Xmx128m -Xmx1g, -XX:+UseG1GC",
     "KVSTORE_OPTS, -Xmx255m, -XX:+UseSerialGC",
+    "KVSTORE_OPTS, -XX:MaxRAM=512m, -XX:+UseSerialGC",
+    "KVSTORE_OPTS, -XX:MaxRAM=1g, -XX:+UseG1GC",
+    "KVSTORE_OPTS, -XX:MaxRAM=512m -XX:MaxRAMPercentage=50.0, -XX:+UseG1GC",
+    "KVSTORE_OPTS, -XX:MaxRAM=512m -Xmx300m, -XX:+UseG1GC",
     "KVSTORE_OPTS, -XX:+UseSerialGC -Xmx2g, -XX:+UseSerialGC",
     "JAVA_TOOL_OPTIONS, -XX:+UseZGC, -XX:+UseZGC",
     "KVSTORE_GC, -XX:+UseParallelGC, -XX:+UseParallelGC",
