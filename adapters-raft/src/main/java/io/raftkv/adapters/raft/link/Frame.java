@@ -16,6 +16,9 @@ public final class Frame {
   /** The id of a request that needs no response. Earlier versions send one, which is ignored. */
   static final long NO_RESPONSE = -2;
 
+  /** The id of a {@link #PING} which says that a frame of the other node is still arriving. */
+  static final long STILL_RECEIVING = -3;
+
   /** The first frame of the node that listens. */
   static final byte HELLO = 0;
 

@@ -37,6 +37,9 @@ final class FrameLoop {
     /** Notes the other node's introduction, before any later frame is read. */
     default void introduced(byte[] introduction) {}
 
+    /** Notes that the other node has been receiving one frame for a while, and still gets bytes. */
+    default void stillReceiving() {}
+
     /** Notes that no more frames come. Called once. */
     void ended(IOException why);
   }
@@ -47,6 +50,7 @@ final class FrameLoop {
   FrameLoop(NonBlockingSocket socket, Receiver receiver) {
     this.socket = socket;
     this.receiver = receiver;
+    socket.reportProgress();
   }
 
   /** Reads until the connection ends, or until another thread has taken over. */
@@ -59,6 +63,12 @@ final class FrameLoop {
           continue;
         }
         quietSince = System.nanoTime();
+        if (frame.id() == Frame.STILL_RECEIVING) { // earlier versions respond to such a ping
+          if (frame.kind() == Frame.PING) {
+            receiver.stillReceiving();
+          }
+          continue;
+        }
         if (frame.kind() == Frame.PING) {
           if (frame.payload().length > 0) {
             receiver.introduced(frame.payload());

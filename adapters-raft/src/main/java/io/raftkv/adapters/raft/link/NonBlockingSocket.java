@@ -38,6 +38,9 @@ final class NonBlockingSocket implements Closeable {
   /** The longest wait for the rest of a frame. */
   private static final long REST_MILLIS = 10_000;
 
+  /** The time after which the sender of a frame is told that its bytes are still arriving. */
+  private static final long PROGRESS_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
   private final SocketChannel channel;
   private final Selector selector;
   private final SelectionKey key;
@@ -53,6 +56,7 @@ final class NonBlockingSocket implements Closeable {
   private long unsentBytes; // guarded by lock
   private SharedLimit.@Nullable Share share; // counts the unsent bytes; guarded by lock
   private volatile boolean hasUnsent;
+  private volatile boolean reportsProgress;
   private volatile PeerObserver observer = PeerObserver.NONE;
 
   /**
@@ -71,6 +75,14 @@ final class NonBlockingSocket implements Closeable {
   /** Sets the observer of all further frames. */
   void observe(PeerObserver next) {
     observer = next;
+  }
+
+  /**
+   * Makes the socket tell the other side about frames that arrive slowly. Its pings and heartbeats
+   * wait behind such a frame, so it would otherwise hear nothing and give the connection up.
+   */
+  void reportProgress() {
+    reportsProgress = true;
   }
 
   /** Counts the unsent bytes in this share, until the socket is closed. */
@@ -124,6 +136,7 @@ final class NonBlockingSocket implements Closeable {
   private byte[] payload(int length) throws IOException {
     byte[] payload = new byte[Math.min(length, BUFFER_BYTES)];
     int count = 0;
+    long toldNanos = received.remaining() < length ? System.nanoTime() : 0;
     while (count < length) {
       if (!fill(1, REST_MILLIS)) {
         throw new SocketTimeoutException("the rest of a frame did not come");
@@ -134,6 +147,10 @@ final class NonBlockingSocket implements Closeable {
       int part = Math.min(received.remaining(), payload.length - count);
       received.get(payload, count, part);
       count += part;
+      if (count < length && reportsProgress && System.nanoTime() - toldNanos > PROGRESS_NANOS) {
+        toldNanos = System.nanoTime();
+        send(Frame.PING, Frame.STILL_RECEIVING, Payload.NONE);
+      }
     }
     return payload;
   }
@@ -296,7 +313,7 @@ final class NonBlockingSocket implements Closeable {
   /**
    * Waits until the socket has taken all bytes. For the reading thread.
    *
-   * @throws SocketTimeoutException if it takes longer than the timeout
+   * @throws SocketTimeoutException if it takes no byte within the timeout
    */
   void flush(long timeoutMillis) throws IOException {
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
@@ -305,7 +322,17 @@ final class NonBlockingSocket implements Closeable {
       if (left <= 0) {
         throw new SocketTimeoutException("the other node takes nothing");
       }
+      long before = waitingBytes();
       await(0, left);
+      if (waitingBytes() < before) {
+        deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+      }
+    }
+  }
+
+  private long waitingBytes() {
+    synchronized (lock) {
+      return unsentBytes;
     }
   }
 

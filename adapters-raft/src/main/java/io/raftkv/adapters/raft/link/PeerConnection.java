@@ -6,6 +6,7 @@ import io.raftkv.application.syntax.PeerSocket;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.net.StandardProtocolFamily;
@@ -19,7 +20,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -60,10 +63,12 @@ public final class PeerConnection implements AutoCloseable {
   private final PeerThreads threads;
   private final SharedLimit.Share unsent;
   private final AtomicLong ids = new AtomicLong();
+  private final AtomicLong progressReports = new AtomicLong();
   private final AtomicBoolean callsPlain =
       new AtomicBoolean(); // so that each change is logged once
   private final Runnable tickTask = this::tick;
   private volatile @Nullable Connection connection;
+  private volatile @Nullable InetAddress reached;
   private volatile @Nullable Runnable onLoss;
   private volatile Supplier<Payload> introduction = () -> Payload.NONE;
   private volatile PeerObserver observer = PeerObserver.NONE;
@@ -192,6 +197,11 @@ public final class PeerConnection implements AutoCloseable {
     return present != null && present.isFlowing();
   }
 
+  /** Returns how often the other node has said that a frame arrives slowly. */
+  public long progressReports() {
+    return progressReports.get();
+  }
+
   /** Returns the bytes that wait for the network, as a share of this node's limit. */
   public SharedLimit.Share unsent() {
     return unsent;
@@ -253,12 +263,10 @@ public final class PeerConnection implements AutoCloseable {
 
   private NonBlockingSocket dial(@Nullable SSLEngine engine) throws IOException {
     SocketChannel channel =
-        socketPath == null ? SocketChannel.open() : SocketChannel.open(StandardProtocolFamily.UNIX);
+        socketPath == null ? connectByTcp() : SocketChannel.open(StandardProtocolFamily.UNIX);
     NonBlockingSocket socket = null;
     try {
-      if (socketPath == null) {
-        connectByTcp(channel);
-      } else {
+      if (socketPath != null) {
         connectToFile(channel, Path.of(socketPath));
       }
       channel.write(opening(engine));
@@ -276,14 +284,37 @@ public final class PeerConnection implements AutoCloseable {
     }
   }
 
-  private void connectByTcp(SocketChannel channel) throws IOException {
-    InetSocketAddress target = new InetSocketAddress(host, port);
-    if (target.isUnresolved()) {
-      throw new UnknownHostException(host);
+  /** Tries each address of the host, first the one that worked last, whose error counts. */
+  private SocketChannel connectByTcp() throws IOException {
+    List<InetAddress> targets = new ArrayList<>(List.of(resolve()));
+    InetAddress last = reached;
+    if (last != null && targets.remove(last)) {
+      targets.addFirst(last);
     }
-    channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
-    bindSource(channel);
-    channel.socket().connect(target, CONNECT_MILLIS);
+    List<IOException> errors = new ArrayList<>();
+    for (InetAddress target : targets) {
+      SocketChannel channel = SocketChannel.open();
+      try {
+        channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+        bindSource(channel, target);
+        channel.socket().connect(new InetSocketAddress(target, port), CONNECT_MILLIS);
+        reached = target;
+        return channel;
+      } catch (IOException
+          | RuntimeException e) { // unchecked if the JVM lacks that kind of address
+        channel.close();
+        errors.add(e instanceof IOException checked ? checked : new IOException(e));
+      }
+    }
+    throw errors.getFirst();
+  }
+
+  private InetAddress[] resolve() throws UnknownHostException {
+    try {
+      return InetAddress.getAllByName(host);
+    } catch (UnknownHostException _) {
+      throw new UnknownHostException(host); // the resolver's text differs from call to call
+    }
   }
 
   private static void connectToFile(SocketChannel channel, Path file) throws IOException {
@@ -301,10 +332,11 @@ public final class PeerConnection implements AutoCloseable {
     return socketPath.contains("/") ? "localhost" : socketPath.replaceFirst(":\\d+$", "");
   }
 
-  private void bindSource(SocketChannel channel) throws IOException {
-    if (security != null && security.source() != null) {
+  private void bindSource(SocketChannel channel, InetAddress target) throws IOException {
+    InetAddress source = security == null ? null : security.source();
+    if (source != null && source.getClass().equals(target.getClass())) {
       try {
-        channel.bind(new InetSocketAddress(security.source(), 0));
+        channel.bind(new InetSocketAddress(source, 0));
       } catch (BindException behindNat) {
         LOG.debug("this machine lacks the node's address, so the system chooses one", behindNat);
       }
@@ -491,6 +523,11 @@ public final class PeerConnection implements AutoCloseable {
             .response()
             .completeExceptionally(new PeerConnectionException(why, true, new IOException(why)));
       }
+    }
+
+    @Override
+    public void stillReceiving() {
+      progressReports.incrementAndGet();
     }
 
     @Override

@@ -10,10 +10,13 @@ import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SocketChannel;
+import java.nio.channels.UnsupportedAddressTypeException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class ProbeSocket extends Socket {
   private static final int HEAD_BYTES_MAX = 8 << 10;
 
-  private final SocketChannel channel;
+  private volatile SocketChannel channel;
   private final String host;
   private final int port;
   private final @Nullable String path;
@@ -47,19 +50,47 @@ public final class ProbeSocket extends Socket {
   }
 
   /**
-   * Connects. Returns false if the peer's machine says that nothing listens.
+   * Connects. Returns false if the peer's machine says that nothing listens, at any of its
+   * addresses.
    *
    * @param source the address to call from; null if the system chooses
    */
   public boolean open(@Nullable InetAddress source) throws IOException {
-    try {
-      if (path != null) {
+    if (path != null) {
+      try {
         return !Files.notExists(Path.of(path)) && channel.connect(UnixDomainSocketAddress.of(path));
+      } catch (ConnectException refused) {
+        return false;
       }
-      channel.bind(new InetSocketAddress(source, 0));
-      return channel.connect(new InetSocketAddress(InetAddress.getByName(host), port));
-    } catch (ConnectException refused) {
+    }
+    boolean isRefused = false;
+    IOException failure = new SocketException(host + " has no address");
+    for (InetAddress target : InetAddress.getAllByName(host)) {
+      renewChannel();
+      try {
+        boolean fits = source != null && source.getClass().equals(target.getClass());
+        channel.bind(new InetSocketAddress(fits ? source : null, 0));
+        return channel.connect(new InetSocketAddress(target, port));
+      } catch (ConnectException refused) {
+        isRefused = true;
+      } catch (SocketException | UnsupportedAddressTypeException noRoute) {
+        failure = noRoute instanceof IOException checked ? checked : new IOException(noRoute);
+      }
+    }
+    if (isRefused) {
       return false;
+    }
+    throw failure;
+  }
+
+  /** A channel whose attempt to connect has failed is closed. */
+  private synchronized void renewChannel() throws IOException {
+    if (isClosed()) {
+      throw new ClosedChannelException();
+    }
+    if (!channel.isOpen() || channel.getLocalAddress() != null) {
+      channel.close();
+      channel = SocketChannel.open();
     }
   }
 
@@ -106,8 +137,8 @@ public final class ProbeSocket extends Socket {
   }
 
   @Override
-  public void close() {
-    try (channel) {
+  public synchronized void close() {
+    try (var _ = channel) {
       super.close();
     } catch (IOException _) {
       // The question is over, and nothing was left to send.

@@ -81,12 +81,13 @@ final class FollowerAppender extends LogAppenderBase {
   private final Transport transport;
   private final StoredEntries stored;
   private final Consumer<LogAppender> acknowledged;
-  private final long requestBytes; // the largest size of a request with several entries
+  private final RequestSize requestSize; // guarded by lock
   private final AtomicLong callIds = new AtomicLong();
   private final Semaphore wakeUps; // for the appender's own thread
   private final Object lock = new Object(); // also guards changes of the follower's next index
   private final Map<Long, Request> underWay = new HashMap<>(); // guarded by lock
   private int entriesUnderWay; // the number of requests with entries; guarded by lock
+  private long progressSeen; // at the last check for overdue requests; guarded by lock
   private long bytesUnderWay; // of those requests; guarded by lock
   private @Nullable PeerChannel channel; // guarded by lock
 
@@ -111,8 +112,9 @@ final class FollowerAppender extends LogAppenderBase {
    * A request that is under way.
    *
    * @param first its first entry; {@link RaftLog#INVALID_LOG_INDEX} if it is a heartbeat
+   * @param progress the channel's {@link PeerChannel#progressReports} when it was sent
    */
-  private record Request(long first, int bytes) {
+  private record Request(long first, int bytes, long progress) {
     boolean hasEntries() {
       return first != RaftLog.INVALID_LOG_INDEX;
     }
@@ -164,7 +166,7 @@ final class FollowerAppender extends LogAppenderBase {
     this.wakeUps = wakeUps;
     var limit =
         RaftServerConfigKeys.Log.Appender.bufferByteLimit(server.getRaftServer().getProperties());
-    requestBytes = Math.min(BYTES_MAX / 2, limit.getSize());
+    requestSize = new RequestSize(Math.min(BYTES_MAX / 2, limit.getSize()));
   }
 
   @Override
@@ -245,6 +247,7 @@ final class FollowerAppender extends LogAppenderBase {
         var _ = send(heartbeat);
         return;
       }
+      long requestBytes = requestSize.bytes();
       unsent.add(requestBytes);
       try {
         var _ = send(false);
@@ -340,7 +343,7 @@ final class FollowerAppender extends LogAppenderBase {
     int bytes = entries == 0 ? 0 : request.getSerializedSize();
     bytesUnderWay += bytes;
     openHeartbeat = entries == 0 ? callId : NO_CALL;
-    underWay.put(callId, new Request(first, bytes));
+    underWay.put(callId, new Request(first, bytes, present.progressReports()));
     getFollower().updateLastRpcSendTime(entries == 0);
     present.append(
         request,
@@ -396,7 +399,7 @@ final class FollowerAppender extends LogAppenderBase {
       getFollower().increaseNextIndex(index);
       LogEntryProto entry = getRaftLog().get(index);
       bytes += entry == null ? 0 : entry.getSerializedSize();
-      if (entry == null || (bytes > requestBytes && index > first)) {
+      if (entry == null || (bytes > requestSize.bytes() && index > first)) {
         break;
       }
       entries.add(entry);
@@ -428,7 +431,9 @@ final class FollowerAppender extends LogAppenderBase {
       if (entriesUnderWay == 0) {
         return;
       }
-      if (channel == null || !channel.isFlowing()) {
+      long before = progressSeen;
+      progressSeen = channel == null ? before : channel.progressReports();
+      if (channel == null || !channel.isFlowing() || progressSeen != before) {
         unansweredSince = Timestamp.currentTime(); // the follower has not got everything yet
       } else if (unansweredSince.elapsedTimeMs() > deadline) {
         forgetRequests();
@@ -455,6 +460,8 @@ final class FollowerAppender extends LogAppenderBase {
       confirmedNanos = System.nanoTime();
       hasConfirmed = true;
       bytesUnderWay -= request.bytes();
+      requestSize.answered(
+          request.bytes(), channel != null && channel.progressReports() != request.progress());
       unansweredSince = Timestamp.currentTime();
     }
     return request;

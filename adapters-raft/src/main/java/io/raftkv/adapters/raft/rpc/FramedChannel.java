@@ -109,6 +109,11 @@ public final class FramedChannel implements PeerChannel {
   }
 
   @Override
+  public long progressReports() {
+    return connection.progressReports();
+  }
+
+  @Override
   public SharedLimit.Share unsent() {
     return connection.unsent();
   }

@@ -63,6 +63,11 @@ public interface PeerChannel {
   /** Returns whether the node takes what is sent to it. */
   boolean isFlowing();
 
+  /** Returns a number that grows while a request crosses a slow link, as long as bytes arrive. */
+  default long progressReports() {
+    return 0;
+  }
+
   /** Returns the bytes that wait for the network; null if this channel does not count them. */
   default SharedLimit.@Nullable Share unsent() {
     return null;

@@ -10,6 +10,7 @@ import io.raftkv.testkit.fuzz.Allocations;
 import java.io.InterruptedIOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
@@ -51,6 +52,33 @@ final class NonBlockingSocketTest {
         assertEquals(next, Objects.requireNonNull(receiver.read(TIMEOUT_MILLIS)).id());
       }
       assertTrue(flushed.get());
+    }
+  }
+
+  @Test
+  void theSenderOfAFrameThatArrivesSlowlyIsToldSo(@TempDir Path folder) throws Exception {
+    var address = UnixDomainSocketAddress.of(folder.resolve("s"));
+    int length = 10_000;
+    try (var listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(address);
+        var sender = new NonBlockingSocket(SocketChannel.open(address), null);
+        var receiver = new NonBlockingSocket(listener.accept(), null)) {
+      receiver.reportProgress();
+      var whole = new FutureTask<>(() -> Objects.requireNonNull(receiver.read(TIMEOUT_MILLIS)));
+      Thread.ofPlatform().start(whole);
+      ByteBuffer head = ByteBuffer.allocate(Frame.HEAD_BYTES);
+      head.putInt(Frame.HEAD_BYTES - Integer.BYTES + length).put(Frame.FIRST_FREE).putLong(7);
+      sender.transmit(head.flip());
+
+      int sent = 0;
+      Frame progress = null;
+      for (; progress == null && sent < 500; sent++) {
+        sender.transmit(ByteBuffer.allocate(1));
+        progress = sender.read(50);
+      }
+      sender.transmit(ByteBuffer.allocate(length - sent));
+
+      assertEquals(Frame.STILL_RECEIVING, Objects.requireNonNull(progress).id());
+      assertEquals(length, whole.get().payload().length);
     }
   }
 

@@ -8,7 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.startsWith;
+import static org.mockito.Mockito.CALLS_REAL_METHODS;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.mockStatic;
 import static org.mockito.Mockito.when;
 
 import io.raftkv.adapters.raft.options.PeerObserver;
@@ -122,6 +125,21 @@ final class PeerConnectionTest {
 
       assertTrue(turnedAway.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
       assertEquals(1, lost.getCount());
+    }
+  }
+
+  @Test
+  void eachAddressOfANameIsTried() throws IOException {
+    InetAddress[] addresses = {
+      InetAddress.ofLiteral("127.0.0.2"), InetAddress.getLoopbackAddress()
+    };
+    try (var names = mockStatic(InetAddress.class, CALLS_REAL_METHODS);
+        var named = new PeerConnection("n2.test:" + port.number(), null, threads, unsent);
+        var probe = new ProbeSocket("n2.test:" + port.number(), TIMEOUT)) {
+      names.when(() -> InetAddress.getAllByName(startsWith("n2"))).thenReturn(addresses);
+
+      named.dial().close();
+      assertTrue(probe.open(null) && probe.greets(null));
     }
   }
 

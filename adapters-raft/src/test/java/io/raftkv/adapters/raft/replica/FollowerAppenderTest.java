@@ -261,6 +261,18 @@ final class FollowerAppenderTest {
     assertEquals(List.of(ENTRY, ENTRY), sent);
   }
 
+  @Test
+  void aRequestIsNotRepeatedWhileItsBytesStillArrive() throws Exception {
+    runOnce();
+    when(transport.deadline()).thenReturn(Duration.ofMillis(-1));
+    when(channel.isFlowing()).thenReturn(true);
+    when(channel.progressReports()).thenReturn(1L);
+    runOnce();
+    assertEquals(List.of(ENTRY), sent);
+    runOnce();
+    assertEquals(List.of(ENTRY, ENTRY), sent);
+  }
+
   /** Lets the appender make its own requests, from a log of entries of this size. */
   private List<LogEntryProto> request(int entryBytes, LongConsumer onRead) throws IOException {
     var batch =
@@ -292,7 +304,8 @@ final class FollowerAppenderTest {
 
   @Test
   void entriesAreSentAlthoughTheDiskTookUntilTheNextHeartbeat() throws IOException {
-    assertEquals(4, request(1_000_000, _ -> heartbeatMillis = -1).size());
+    assertEquals(
+        4, request((int) RequestSize.FIRST_BYTES / 4 - 100, _ -> heartbeatMillis = -1).size());
   }
 
   /** Ratis evicts all other segments, and would read a whole one again for each entry. */

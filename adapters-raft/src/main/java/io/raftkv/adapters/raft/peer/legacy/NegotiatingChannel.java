@@ -144,6 +144,11 @@ final class NegotiatingChannel implements PeerChannel {
   }
 
   @Override
+  public long progressReports() {
+    return frames.progressReports();
+  }
+
+  @Override
   public SharedLimit.@Nullable Share unsent() {
     return frames.unsent();
   }
