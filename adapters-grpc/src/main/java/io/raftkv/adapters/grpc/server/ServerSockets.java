@@ -22,6 +22,7 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
 import io.raftkv.application.admission.ConnectionLimit;
 import io.raftkv.application.batching.EventLoops;
+import io.raftkv.application.budget.NetworkThreads;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.util.Objects;
@@ -60,7 +61,10 @@ final class ServerSockets {
     limit = new ConnectionLimit(maxConnections, 0, System::nanoTime);
     accepting = threads(name + "-accept", 1);
     // Fewer loops make larger batches, and the log needs a core, too.
-    serving = threads(name, Math.max(1, Runtime.getRuntime().availableProcessors() - 1));
+    serving =
+        threads(
+            name,
+            Math.clamp(Runtime.getRuntime().availableProcessors() - 1L, 1, NetworkThreads.MAX));
     serving.forEach(loop -> loop.execute(() -> EventLoops.register(loop)));
   }
 

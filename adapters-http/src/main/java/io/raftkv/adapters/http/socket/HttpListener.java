@@ -4,6 +4,7 @@ import io.raftkv.adapters.http.message.Query;
 import io.raftkv.adapters.http.message.RequestBody;
 import io.raftkv.adapters.http.options.HttpOptions;
 import io.raftkv.application.admission.ConnectionLimit;
+import io.raftkv.application.budget.NetworkThreads;
 import io.undertow.UndertowOptions;
 import io.undertow.connector.ByteBufferPool;
 import io.undertow.server.DefaultByteBufferPool;
@@ -100,7 +101,7 @@ public final class HttpListener {
         xnio.createWorker(
             OptionMap.builder()
                 .set(Options.WORKER_NAME, "http")
-                .set(Options.WORKER_IO_THREADS, Runtime.getRuntime().availableProcessors())
+                .set(Options.WORKER_IO_THREADS, NetworkThreads.count())
                 .set(Options.WORKER_TASK_CORE_THREADS, WORKER_THREADS)
                 .set(Options.WORKER_TASK_MAX_THREADS, WORKER_THREADS)
                 .getMap());

@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.config;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.raftkv.adapters.http.HttpEndpoint;
 import io.raftkv.adapters.raft.network.PeerNetwork;
+import io.raftkv.application.budget.NetworkThreads;
 import java.lang.management.ManagementFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +58,7 @@ public record ConnectionBudget(long openFiles, long wanted, int http, int grpc) 
 
   private static long ownFiles(Configuration configuration) {
     return OWN_FILES
-        + FILES_BY_CORE * (long) Runtime.getRuntime().availableProcessors()
+        + FILES_BY_CORE * (long) NetworkThreads.count()
         + HttpEndpoint.filesFor(0)
         + (configuration.value(Settings.RAFT_ENABLED) ? PeerNetwork.CONNECTIONS_MAX : 0);
   }
