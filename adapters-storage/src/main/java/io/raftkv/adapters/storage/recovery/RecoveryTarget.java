@@ -13,6 +13,7 @@ import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.snapshot.StateCheck;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +48,7 @@ public interface RecoveryTarget {
       } catch (MalformedSnapshotException | DamagedFileException e) {
         damage = " is corrupt " + e.getMessage();
       } catch (IOException e) {
-        if (e.getClass() != IOException.class && !e.toString().contains("Input/output error")) {
+        if (!isDamage(e)) {
           throw e; // a missing permission or a limit of the machine is no damage
         }
         damage = " cannot be read: " + e.getMessage();
@@ -55,6 +56,12 @@ public interface RecoveryTarget {
       skipped.add(new Skipped(stored.index(), snapshots.describe(stored) + damage));
     }
     return null;
+  }
+
+  /** Returns whether the system says that the disk or its file system has lost the bytes. */
+  private static boolean isDamage(IOException error) {
+    return Stream.of("Input/output error", "Bad message", "Structure needs cleaning")
+        .anyMatch(error.toString()::contains);
   }
 
   /** Applies the next entry. A target that only checks the files ignores it. */
