@@ -133,11 +133,10 @@ public final class ReplicaEventHandler implements ReplicaEvents {
             } else if (FdExhaustion.explains(error)) {
               supervisor.stopForFileShortage();
             } else {
-              serving.logFailed(
+              supervisor.stopForFailedLog(
                   "its log cannot be written ("
                       + (error == null ? "no reason given" : error.getMessage())
-                      + "); repair its disk");
-              supervisor.closeReplica();
+                      + ")");
             }
           } catch (IOException e) {
             LOG.warn("the replica could not be closed cleanly", e);

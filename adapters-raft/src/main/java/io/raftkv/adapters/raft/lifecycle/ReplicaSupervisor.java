@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Opens this node's replica of a group, and supervises it. The supervisor closes the replica while
  * the disk is full, or while the process can open no more files. It restarts the replica from its
- * files if it has closed itself, or stands still while its leader goes on. The state in memory
- * stays, and no entry is applied twice.
+ * files if its log has failed, if it has closed itself, or if it stands still while its leader goes
+ * on. The state in memory stays, and no entry is applied twice.
  */
 public final class ReplicaSupervisor {
   private static final Logger LOG = LogManager.getLogger(ReplicaSupervisor.class);
@@ -53,6 +53,12 @@ public final class ReplicaSupervisor {
   /** The shortest time between two starts of the replica. */
   private static final Duration RESTART_INTERVAL = Duration.ofSeconds(30);
 
+  /** The failures of the log in a row from which the node recovers without a new process. */
+  static final int RECOVERIES_MAX = 3;
+
+  /** The time without a failure of the log after which earlier ones no longer count. */
+  private static final Duration FAILURES_FORGOTTEN = Duration.ofMinutes(1);
+
   private final LocalIdentity identity;
   private final ServingState serving;
   private final CurrentReplica current;
@@ -64,6 +70,9 @@ public final class ReplicaSupervisor {
   private final PeerNetwork network;
   private @Nullable ReplicaPorts ports; // guarded by this
   private long openedNanos; // guarded by this
+  private int failures; // guarded by this
+  private long failedNanos; // guarded by this
+  private boolean isRecovering; // guarded by this
   private final FollowerStall stall = new FollowerStall();
   private BooleanSupplier canApply = () -> true; // guarded by this
 
@@ -182,8 +191,31 @@ public final class ReplicaSupervisor {
       if (FdExhaustion.explains(e)) {
         refuseForFileShortage();
       } else {
-        serving.logFailed("its folders cannot be used: " + e.getMessage() + "; repair that");
+        noteFailure("its folders cannot be used: " + e.getMessage());
       }
+    }
+  }
+
+  /** Takes the node out of Raft until the next check has opened the replica from its files. */
+  synchronized void stopForFailedLog(String reason) throws IOException {
+    if (!isRecovering) { // each write that waited reports the same failure
+      noteFailure(reason);
+    }
+    closeReplica();
+  }
+
+  private synchronized void noteFailure(String reason) {
+    long now = System.nanoTime();
+    failures = failures > 0 && now - failedNanos < FAILURES_FORGOTTEN.toNanos() ? failures + 1 : 1;
+    failedNanos = now;
+    if (failures <= RECOVERIES_MAX) {
+      isRecovering = true;
+      serving.stop(Refusal.LOG_STALLED, reason + "; the node tries again, but check its disk");
+    } else {
+      if (isRecovering) {
+        serveAgain();
+      }
+      serving.logFailed(reason + "; repair its disk");
     }
   }
 
@@ -321,14 +353,17 @@ public final class ReplicaSupervisor {
       }
       case StartCheck.Decision.Damaged damaged -> {
         serveAgain();
-        serving.stop(Refusal.LOG_FAILED, damaged.what() + "; restart it, so that it is repaired");
+        serving.logFailed(damaged.what() + "; a start repairs that, so check its disk");
       }
-      case StartCheck.Decision.Create _, StartCheck.Decision.AwaitAdmission _ ->
-          serving.stop(Refusal.LOG_FAILED, "its log is missing; restart it");
+      case StartCheck.Decision.Create _, StartCheck.Decision.AwaitAdmission _ -> {
+        serveAgain();
+        serving.logFailed("its log is missing; check its disk");
+      }
     }
   }
 
   private void serveAgain() {
+    isRecovering = false;
     canApply = () -> true;
     serving.resume(Refusal.DISK_FULL);
     serving.resume(Refusal.LOG_STALLED);

@@ -25,12 +25,23 @@ final class ReplicaEventHandlerTest {
   private final AppliedIndex applied = mock();
   private final LocalIdentity identity = mock();
   private final CurrentReplica current = mock();
+  private final ReplicaSupervisor supervisor = mock();
   private final Runnable leave = mock();
   private final RaftThreads threads = mock();
   private final ServingState serving = new ServingState("");
   private final ReplicaEventHandler handler =
       new ReplicaEventHandler(
-          "", identity, serving, current, mock(), mock(), applied, mock(), mock(), leave, threads,
+          "",
+          identity,
+          serving,
+          current,
+          mock(),
+          mock(),
+          applied,
+          mock(),
+          supervisor,
+          leave,
+          threads,
           mock());
 
   @Test
@@ -41,13 +52,12 @@ final class ReplicaEventHandlerTest {
   }
 
   @Test
-  void aFailedLogNamesItsCauseAndTheRemedy() {
+  void aFailedLogNamesItsCause() throws IOException {
     handler.logFailed(new IOException("File too large"));
     ArgumentCaptor<Runnable> work = ArgumentCaptor.captor();
     verify(threads).work(work.capture());
     work.getValue().run();
-    assertTrue(
-        String.valueOf(serving.unavailableReason()).contains("(File too large); repair its disk"));
+    verify(supervisor).stopForFailedLog("its log cannot be written (File too large)");
   }
 
   @Test
