@@ -2,6 +2,7 @@ package io.raftkv.bootstrap;
 
 import io.raftkv.adapters.backup.AwsCaBundle;
 import io.raftkv.adapters.grpc.etcd.EtcdEndpoint;
+import io.raftkv.application.api.admin.NodeStatus;
 import io.raftkv.bootstrap.config.ConfigException;
 import io.raftkv.bootstrap.config.ConfigOutcome;
 import io.raftkv.bootstrap.config.ConfigSource;
@@ -22,6 +23,7 @@ import java.io.Console;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Semaphore;
@@ -36,6 +38,7 @@ import org.apache.logging.log4j.LogManager;
 public final class Main {
   private static final int CANNOT_RUN = 1;
   private static final int BAD_CONFIGURATION = 2;
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
   /** The optional first argument, before the server's flags. */
   private static final String SERVE = "serve";
@@ -114,6 +117,7 @@ public final class Main {
   }
 
   private static void refuse(String program, String line) {
+    LogSetup.drain();
     print(System.err, program + ": " + line + System.lineSeparator());
     System.exit(BAD_CONFIGURATION);
   }
@@ -156,6 +160,11 @@ public final class Main {
         exceptionPolicy.cannotStart(reason, CANNOT_RUN);
       }
       ServiceStatus service = new ServiceStatus(node::status, node::hasPeers);
+      var _ =
+          Thread.ofPlatform()
+              .name("raftkv-failure")
+              .daemon()
+              .start(() -> exitAfter(service.awaitFailure(), node, ending));
       if (service.awaitReady(advice)) {
         folder.served();
       }
@@ -172,6 +181,25 @@ public final class Main {
     }
     // Without HTTP, a node has only daemon threads while it takes no part in Raft.
     new Semaphore(0).acquireUninterruptibly();
+  }
+
+  /** Stops a node that cannot go on, so that its supervisor starts it again. */
+  private static void exitAfter(NodeStatus.FatalCondition why, Node node, AtomicBoolean ending) {
+    if (!ending.compareAndSet(false, true)) {
+      return;
+    }
+    try {
+      LogManager.getLogger(Main.class)
+          .fatal(
+              "the process ends, because only a restart helps ({}): {}", why.code(), why.message());
+      // The stop may wait for the part that has failed.
+      var _ = Thread.ofPlatform().name("raftkv-stop").daemon().start(node::stop).join(STOP_TIMEOUT);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    } finally {
+      LogSetup.close();
+      Runtime.getRuntime().halt(CANNOT_RUN);
+    }
   }
 
   /**

@@ -61,6 +61,18 @@ final class ServiceStatus {
     return true;
   }
 
+  /** Waits until only a restart helps the node, and returns the reason. */
+  NodeStatus.FatalCondition awaitFailure() {
+    while (true) {
+      NodeStatus.FatalCondition fatal = status.get().fatalCondition();
+      // Also after a failure, so that the other members get a report with the reason.
+      LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+      if (fatal != null) {
+        return fatal;
+      }
+    }
+  }
+
   void awaitRemoval() {
     while (!isRemoved()) {
       LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());

@@ -33,7 +33,15 @@ public enum AlarmCode {
   /** A port refuses clients. */
   CONNECTIONS_FULL("a port has no free connections", null),
   /** The cluster has lost writes that this node knew to be committed. */
-  WRITES_LOST("acknowledged writes were lost", "the lost writes are no longer kept");
+  WRITES_LOST("acknowledged writes were lost", "the lost writes are no longer kept"),
+  /** The node's disk or process is far slower than those of other voters. */
+  NODE_SLOW("the node is slow", "the node is no longer slow"),
+  /** The disk of the node's log completes no write. */
+  DISK_STALLED("the disk hangs", "the disk works again"),
+  /** Another member leads, but does not reach this node. */
+  CUT_OFF("the leader does not reach the node", "the node is no longer cut off"),
+  /** An output of the server's log takes no lines. */
+  LOG_BLOCKED("the log's output is blocked", "the log's output takes lines again");
 
   private final String summary;
   private final @Nullable String over;

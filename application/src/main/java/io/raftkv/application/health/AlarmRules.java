@@ -2,6 +2,7 @@ package io.raftkv.application.health;
 
 import io.raftkv.application.api.admin.Cluster.Member;
 import io.raftkv.application.api.admin.NodeCondition;
+import io.raftkv.application.api.admin.NodeStatus;
 import io.raftkv.application.api.admin.StoreStatistics;
 import io.raftkv.application.clock.StoreClock;
 import java.time.Duration;
@@ -30,6 +31,9 @@ public final class AlarmRules {
 
   /** The time before its expiry at which a certificate should be renewed. */
   private static final Duration SOON = Duration.ofDays(30);
+
+  /** The time after which an output of the log counts as blocked. */
+  static final Duration LOG_BLOCKED = Duration.ofSeconds(5);
 
   private static final long MIB = 1 << 20;
   private static final int FULL = 99; // percent
@@ -147,11 +151,12 @@ public final class AlarmRules {
   public void members(boolean hasLeader, List<Member> members, long nanoTime) {
     boolean missing = !hasLeader && !members.isEmpty();
     Duration without = leaderless.check(missing, 0, nanoTime);
+    Quorum quorum = without.compareTo(noLeaderTimeout) >= 0 ? Quorum.of(members) : null;
     alarms.set(
         AlarmCode.NO_LEADER,
-        without.compareTo(noLeaderTimeout) >= 0
-            ? "the cluster has no leader and takes no writes: " + Quorum.of(members).text()
-            : null);
+        quorum == null || quorum.leader() != null
+            ? null
+            : "this node knows no leader and takes no writes: " + quorum.text());
     List<String> away = new ArrayList<>();
     Map<String, StallTimer> checked = new HashMap<>();
     for (Member member : members) {
@@ -240,6 +245,31 @@ public final class AlarmRules {
                 + " the store's time, which follows only what most members' clocks show for "
                 + StoreClock.LASTING.toMinutes()
                 + " minutes; set it");
+  }
+
+  /** Evaluates the node's health, whose troubles with its disk and its network are alarms too. */
+  public void health(HealthStatus health) {
+    NodeStatus.NotReady why = health.notReady();
+    alarms.set(
+        AlarmCode.DISK_STALLED, why != null && health.isDiskStalled() ? why.message() : null);
+    alarms.set(AlarmCode.CUT_OFF, why != null && health.isCutOff() ? why.message() : null);
+  }
+
+  /** Evaluates the result of the {@link SlowNodeRule}. */
+  public void slowness(@Nullable String reason) {
+    alarms.set(AlarmCode.NODE_SLOW, reason);
+  }
+
+  /** Evaluates the time for which an output of the log has taken no line. */
+  public void logOutput(Duration blocked) {
+    alarms.set(
+        AlarmCode.LOG_BLOCKED,
+        blocked.compareTo(LOG_BLOCKED) < 0
+            ? null
+            : "an output of this node's log has taken no line for "
+                + blocked.toSeconds()
+                + " s, and lines are dropped once its queue is full; repair the program or disk"
+                + " that takes the log");
   }
 
   /** Evaluates the folders in which the node keeps writes that its cluster has lost. */

@@ -32,11 +32,15 @@ public final class HealthEvaluator {
   /** The extra time that the leader must be silent, so that one unlucky check does not count. */
   static final Duration CUT_OFF = Duration.ofSeconds(1);
 
+  /** The time for which a leader must be unheard. The report of a dead one counts for three. */
+  static final Duration UNHEARD = Duration.ofSeconds(4);
+
   private final long silentMillis;
   private final StallTimer disk = newTimer();
   private final StallTimer apply = newTimer();
   private final StallTimer replica = newTimer();
   private final StallTimer contact = newTimer();
+  private final StallTimer unheard = newTimer();
 
   /**
    * Creates the evaluator of a node, which is healthy at first.
@@ -60,12 +64,17 @@ public final class HealthEvaluator {
         apply.check(diskWorks && now.committed() > now.applied(), now.applied(), nanoTime);
     Duration absence = replica.check(diskWorks && now.ended(), 0, nanoTime);
     Duration silence = contact.check(now.contactMillis() > silentMillis, 0, nanoTime);
+    Duration apart = unheard.check(now.unheardLeader() != null, 0, nanoTime);
     return new HealthStatus(
-        notReady(now, writeStall, applyStall, silence), fatalCondition(applyStall, absence));
+        notReady(now, writeStall, applyStall, silence, apart), fatalCondition(applyStall, absence));
   }
 
   private static @Nullable NotReady notReady(
-      ProgressSample now, Duration writeStall, Duration applyStall, Duration silence) {
+      ProgressSample now,
+      Duration writeStall,
+      Duration applyStall,
+      Duration silence,
+      Duration apart) {
     if (writeStall.compareTo(DISK_STALLED) >= 0) {
       return new NotReady(
           HealthStatus.DISK_STALLED,
@@ -75,10 +84,18 @@ public final class HealthEvaluator {
     }
     if (silence.compareTo(CUT_OFF) >= 0) {
       return new NotReady(
-          "cut_off",
+          HealthStatus.CUT_OFF,
           "the node has not heard from the leader for "
               + now.contactMillis() / 1_000
               + " s; check the network between the nodes");
+    }
+    if (apart.compareTo(UNHEARD) >= 0) {
+      return new NotReady(
+          HealthStatus.CUT_OFF,
+          now.unheardLeader()
+              + " says that it leads, but its messages have not reached this node for "
+              + apart.toSeconds()
+              + " s; check the network to this node's raft.raft_addr");
     }
     return applyStall.compareTo(APPLY_STALLED) >= 0
         ? new NotReady(

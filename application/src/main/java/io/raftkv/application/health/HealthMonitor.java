@@ -60,18 +60,23 @@ public final class HealthMonitor {
   private ProgressSample sample() {
     Leadership leadership = replication.cluster().leadership();
     boolean follows = leadership.leaderId() != null && !leadership.isLeader();
+    Refusal unavailable = replication.log().unavailableReason();
     // Missing entries come with the snapshot that the node fetches.
-    boolean installs = replication.log().unavailableReason() == Refusal.RECOVERING;
+    boolean installs = unavailable == Refusal.RECOVERING;
     return new ProgressSample(
         isWriting.getAsBoolean(),
         writes.getAsLong(),
         installs ? 0 : leadership.commitIndex(),
         leadership.appliedIndex(),
         follows ? leadership.contactMillis() : 0,
-        replication.participation().ended());
+        replication.participation().ended(),
+        unavailable == Refusal.NO_LEADER
+            ? Quorum.of(replication.cluster().lastReported()).leader()
+            : null);
   }
 
-  HealthStatus status() {
+  /** Returns the result of the last check. */
+  public HealthStatus status() {
     return status;
   }
 }

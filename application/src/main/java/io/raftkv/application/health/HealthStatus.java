@@ -15,6 +15,12 @@ public record HealthStatus(
   public static final HealthStatus WELL = new HealthStatus(null, null);
 
   static final String DISK_STALLED = "disk_stalled";
+  static final String CUT_OFF = "cut_off";
+
+  /** Returns whether a leader does not reach this node. */
+  boolean isCutOff() {
+    return notReady != null && notReady.code().equals(CUT_OFF);
+  }
 
   /** Returns whether the log's disk is stalled. */
   public boolean isDiskStalled() {

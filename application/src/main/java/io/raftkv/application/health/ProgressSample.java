@@ -1,5 +1,7 @@
 package io.raftkv.application.health;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The progress of a node's parts at one moment.
  *
@@ -10,6 +12,8 @@ package io.raftkv.application.health;
  * @param contactMillis the time since the node last heard from its leader, in milliseconds; 0 if it
  *     follows none
  * @param ended whether the node's replica has ended for no known reason
+ * @param unheardLeader the member that says that it leads, while this node knows no leader; else
+ *     null
  */
 public record ProgressSample(
     boolean writing,
@@ -17,4 +21,5 @@ public record ProgressSample(
     long committed,
     long applied,
     long contactMillis,
-    boolean ended) {}
+    boolean ended,
+    @Nullable String unheardLeader) {}

@@ -1,21 +1,29 @@
 package io.raftkv.application.health;
 
 import io.raftkv.application.api.admin.Cluster.Member;
+import io.raftkv.application.api.admin.Leadership;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The members of a cluster, divided into those that respond and those that do not.
  *
  * @param responding the names of those that do, with this node
  * @param silent the names of those that do not
+ * @param leader the member that says that it leads; null if there is none
  */
-public record Quorum(List<String> responding, List<String> silent) {
+public record Quorum(List<String> responding, List<String> silent, @Nullable String leader) {
   /** Sorts the voters among the members. */
   public static Quorum of(List<Member> all) {
     List<Member> members = all.stream().filter(Member::voter).toList();
     return new Quorum(
         members.stream().filter(Member::responds).map(Member::id).toList(),
-        members.stream().filter(member -> !member.responds()).map(Member::id).toList());
+        members.stream().filter(member -> !member.responds()).map(Member::id).toList(),
+        members.stream()
+            .filter(member -> member.state().equals(Leadership.LEADER))
+            .map(Member::id)
+            .findFirst()
+            .orElse(null));
   }
 
   /** Returns whether enough members answer to elect a leader. */
@@ -31,6 +39,9 @@ public record Quorum(List<String> responding, List<String> silent) {
   public String text() {
     if (responding.isEmpty() && silent.isEmpty()) {
       return "this node does not know the members yet";
+    }
+    if (leader != null) {
+      return leader + " has said that it leads, but this node has no message of that leader";
     }
     if (silent.isEmpty()) {
       return "all members answer, so an election should end within seconds";

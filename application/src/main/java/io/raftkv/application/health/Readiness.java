@@ -88,13 +88,14 @@ public final class Readiness {
         if (unavailable == null && stateMachine.view().restored()) {
           yield because("recovering", "the store is starting from a backup; wait");
         }
-        NodeStatus.NotReady byHealth = health.status().notReady();
+        HealthStatus well = health.status();
+        NodeStatus.NotReady byHealth = well.notReady();
         Replication.Participation part = replication.participation();
         if (part.joining()) {
           yield because("joining", "the node is waiting to join its cluster");
         }
-        if (unavailable == Refusal.NO_LEADER && health.status().isDiskStalled()) {
-          yield byHealth; // a vote must be written to the disk first
+        if (unavailable == Refusal.NO_LEADER && (well.isDiskStalled() || well.isCutOff())) {
+          yield byHealth; // the cause is this node's own: a vote, too, needs the disk
         }
         if (unavailable == Refusal.NO_LEADER) {
           yield because(
@@ -107,7 +108,7 @@ public final class Readiness {
         }
         if (byHealth == null && part.cannotCallLeader()) {
           yield because(
-              "cut_off",
+              HealthStatus.CUT_OFF,
               "the leader does not answer the calls of this node; check the network to the"
                   + " leader's raft.raft_addr");
         }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.application.api.admin.Alarm;
 import io.raftkv.application.api.admin.Cluster.Member;
 import io.raftkv.application.api.admin.NodeCondition;
+import io.raftkv.application.api.admin.NodeStatus;
 import io.raftkv.application.api.admin.StoreStatistics;
 import java.time.Duration;
 import java.time.Instant;
@@ -107,7 +108,7 @@ final class AlarmRulesTest {
     evaluateFor(false, members, Duration.ofSeconds(2));
     assertEquals("no_leader", codes());
     assertEquals(
-        "the cluster has no leader and takes no writes: n2 and n3 do not answer; 2 of 3 members are"
+        "this node knows no leader and takes no writes: n2 and n3 do not answer; 2 of 3 members are"
             + " needed, and only n1 answers; start the others, or repair the network to them",
         message());
     evaluateFor(false, members, AlarmRules.SILENT);
@@ -115,6 +116,31 @@ final class AlarmRulesTest {
     assertTrue(silent.endsWith("see raftkv recover"), "a removal needs a quorum: " + silent);
     evaluateFor(
         true, List.of(member("n1", true), member("n2", true), member("n3", true)), Duration.ZERO);
+    assertEquals("", codes());
+  }
+
+  @Test
+  void aNodeThatTheLeaderDoesNotReachBlamesItsOwnNetwork() {
+    Member leader = new Member("n2", "n2:7000", true, "leader", null, null, 0, 0, 0, null);
+    evaluateFor(false, List.of(member("n1", true), leader), Duration.ofMinutes(1));
+    assertEquals("", codes());
+
+    rules.health(new HealthStatus(new NodeStatus.NotReady("cut_off", "check the network"), null));
+    assertEquals("cut_off", codes());
+    assertEquals("check the network", message());
+    rules.health(HealthStatus.WELL);
+    assertEquals("", codes());
+  }
+
+  @Test
+  void aHungDiskAndABlockedLogAreAlarms() {
+    rules.logOutput(AlarmRules.LOG_BLOCKED.minusMillis(1));
+    assertEquals("", codes());
+    rules.logOutput(AlarmRules.LOG_BLOCKED);
+    rules.health(new HealthStatus(new NodeStatus.NotReady("disk_stalled", "check the disk"), null));
+    assertEquals("disk_stalled log_blocked", codes());
+    rules.logOutput(Duration.ZERO);
+    rules.health(HealthStatus.WELL);
     assertEquals("", codes());
   }
 

@@ -15,6 +15,8 @@ public final class DiskLatency implements SyncObserver {
 
   private final AtomicLong begun = new AtomicLong();
   private final AtomicLong ended = new AtomicLong();
+  private final AtomicLong newSyncs = new AtomicLong();
+  private final AtomicLong newSyncNanos = new AtomicLong();
   private final Recorder syncs = new Recorder(DIGITS);
 
   public DiskLatency() {}
@@ -36,6 +38,8 @@ public final class DiskLatency implements SyncObserver {
   @Override
   public void synced(long nanos) {
     syncs.recordValue(Math.max(0, nanos));
+    newSyncNanos.addAndGet(Math.max(0, nanos));
+    newSyncs.incrementAndGet();
   }
 
   @Override
@@ -52,6 +56,12 @@ public final class DiskLatency implements SyncObserver {
   /** Returns the number of writes that have ended. */
   public long writes() {
     return ended.get();
+  }
+
+  /** Returns the mean time of the syncs since the last call; -1 if there were none. */
+  long pollMeanSyncNanos() {
+    long count = newSyncs.getAndSet(0);
+    return count == 0 ? -1 : newSyncNanos.getAndSet(0) / count;
   }
 
   /** Returns the syncs since the last call, with the number that took longer than this. */

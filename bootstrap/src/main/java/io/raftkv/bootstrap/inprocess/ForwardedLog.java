@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.inprocess;
 
+import io.raftkv.bootstrap.logging.LogSetup;
 import java.util.function.Function;
 import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.LogManager;
@@ -39,6 +40,7 @@ public final class ForwardedLog {
     configuration.addAppender(lines);
     configuration.getRootLogger().addAppender(lines, Level.ALL, null);
     configuration.addFilter(new Levels(loggers));
+    LogSetup.omitHostName(configuration);
     Configurator.initialize(configuration);
   }
 

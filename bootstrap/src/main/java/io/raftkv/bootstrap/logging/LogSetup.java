@@ -7,21 +7,29 @@ import io.raftkv.bootstrap.config.Settings;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.core.Appender;
 import org.apache.logging.log4j.core.LoggerContext;
 import org.apache.logging.log4j.core.appender.ConsoleAppender;
+import org.apache.logging.log4j.core.config.AbstractConfiguration;
 import org.apache.logging.log4j.core.config.Configurator;
+import org.apache.logging.log4j.core.config.LoggerConfig;
 import org.apache.logging.log4j.core.config.builder.api.AppenderComponentBuilder;
 import org.apache.logging.log4j.core.config.builder.api.ConfigurationBuilder;
 import org.apache.logging.log4j.core.config.builder.api.ConfigurationBuilderFactory;
 import org.apache.logging.log4j.core.config.builder.api.LayoutComponentBuilder;
 import org.apache.logging.log4j.core.config.builder.impl.BuiltConfiguration;
 
-/** The configuration of Log4j: JSON lines or text, to the console or to files. */
+/**
+ * The configuration of Log4j: JSON lines or text, to the console or to files. Each output has a
+ * queue, so that no caller waits for it.
+ */
 public final class LogSetup {
   // Lines about requests have the request's id in their text; trace and span are there if the
   // client sent them.
@@ -56,11 +64,16 @@ public final class LogSetup {
       Map.of(
           "stdout", ConsoleAppender.Target.SYSTEM_OUT, "stderr", ConsoleAppender.Target.SYSTEM_ERR);
 
+  /** The time that the end of the process waits for the outputs. */
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+
+  private static volatile List<QueuedAppender> queues = List.of();
+
   private LogSetup() {}
 
-  /** Logs to standard output. Call this before anything is logged. */
+  /** Logs to standard output, without a queue. Call this before anything is logged. */
   public static void apply(String level, String format) {
-    apply(level, format.equals("json") ? JSON : TEXT, List.of("stdout"), 0, 0);
+    var _ = apply(level, format.equals("json") ? JSON : TEXT, List.of("stdout"), 0, 0);
   }
 
   /**
@@ -81,15 +94,47 @@ public final class LogSetup {
       }
     }
     String json = asEtcd ? ETCD_JSON : JSON;
-    apply(
-        settings.value(Settings.LOG_LEVEL),
-        settings.value(Settings.LOG_FORMAT).equals("json") ? json : TEXT,
-        outputs,
-        settings.value(LogSettings.FILE_BYTES),
-        settings.value(LogSettings.FILES_KEPT));
+    LoggerContext context =
+        apply(
+            settings.value(Settings.LOG_LEVEL),
+            settings.value(Settings.LOG_FORMAT).equals("json") ? json : TEXT,
+            outputs,
+            settings.value(LogSettings.FILE_BYTES),
+            settings.value(LogSettings.FILES_KEPT));
+    queues = outputs.stream().map(output -> queue(context, output)).toList();
   }
 
-  private static void apply(
+  private static QueuedAppender queue(LoggerContext context, String name) {
+    Appender output = context.getConfiguration().getAppender(name);
+    QueuedAppender queue = new QueuedAppender(name, output::append, System::nanoTime);
+    queue.start();
+    LoggerConfig root = context.getConfiguration().getRootLogger();
+    root.removeAppender(name);
+    root.addAppender(queue, null, null);
+    return queue;
+  }
+
+  /** Returns the number of lines that outputs have lost: those of the audit log, or the others. */
+  public static long dropped(boolean ofAudit) {
+    return queues.stream().mapToLong(queue -> queue.dropped(ofAudit)).sum();
+  }
+
+  /** Returns the longest time for which an output has taken nothing although lines wait. */
+  public static Duration blockedFor() {
+    return queues.stream()
+        .map(QueuedAppender::blockedFor)
+        .max(Comparator.naturalOrder())
+        .orElse(Duration.ZERO);
+  }
+
+  /** Keeps Log4j from looking up this machine's name, which may be slow or print a stack trace. */
+  public static void omitHostName(AbstractConfiguration configuration) {
+    Map<String, String> properties =
+        configuration.getComponent(AbstractConfiguration.CONTEXT_PROPERTIES);
+    properties.put("hostName", "");
+  }
+
+  private static LoggerContext apply(
       String level, String template, List<String> outputs, long fileBytes, long filesKept) {
     boolean detailed = Level.toLevel(level).isLessSpecificThan(Level.DEBUG);
     ConfigurationBuilder<BuiltConfiguration> builder =
@@ -116,8 +161,10 @@ public final class LogSetup {
         .add(builder.newLogger("org.apache.ratis.grpc", detailed ? Level.WARN : Level.ERROR))
         .add(builder.newLogger("software.amazon", Level.WARN))
         .add(root);
+    BuiltConfiguration built = builder.build();
+    omitHostName(built);
     // Not reconfigure(), which begins with Log4j's defaults and would keep their shutdown hook.
-    LoggerContext context = Configurator.initialize(builder.build());
+    LoggerContext context = Configurator.initialize(built);
     if (!detailed) {
       context
           .getConfiguration()
@@ -126,6 +173,7 @@ public final class LogSetup {
     }
     AuditTrail.logAtEveryLevel();
     JulBridge.install(); // both copies of gRPC, ours and that of Ratis, use the JDK's logging
+    return context;
   }
 
   private static AppenderComponentBuilder appender(
@@ -152,8 +200,24 @@ public final class LogSetup {
                 : rollover.addAttribute("max", filesKept));
   }
 
-  /** Writes all buffered lines. Nothing can be logged afterwards. */
+  /** Waits briefly until all queued lines are written, and returns whether they are. */
+  public static boolean drain() {
+    boolean isWritten = true;
+    try {
+      for (QueuedAppender queue : queues) {
+        isWritten &= queue.drain(CLOSE_TIMEOUT);
+      }
+      return isWritten;
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  /** Writes all queued lines, unless an output is blocked. Nothing can be logged afterwards. */
   public static void close() {
-    LogManager.shutdown();
+    if (drain()) { // a blocked output could not be closed either
+      LogManager.shutdown();
+    }
   }
 }

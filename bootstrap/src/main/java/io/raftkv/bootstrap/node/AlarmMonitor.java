@@ -9,6 +9,9 @@ import io.raftkv.application.api.admin.StoreStatistics;
 import io.raftkv.application.api.auth.AccessControl;
 import io.raftkv.application.health.AlarmRules;
 import io.raftkv.application.health.Alarms;
+import io.raftkv.application.health.HealthMonitor;
+import io.raftkv.application.health.SlowNodeRule;
+import io.raftkv.application.port.Environment;
 import io.raftkv.application.port.log.Replication;
 import io.raftkv.application.shard.host.ReplicaHost;
 import io.raftkv.application.shard.routing.ShardedStatistics;
@@ -19,14 +22,18 @@ import io.raftkv.bootstrap.config.MemberSettings;
 import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.StoreBudget;
+import io.raftkv.bootstrap.health.DelayMeter;
+import io.raftkv.bootstrap.health.DiskLatency;
 import io.raftkv.bootstrap.limits.ConnectionMonitor;
 import io.raftkv.bootstrap.logging.Log4jServerLog;
+import io.raftkv.bootstrap.logging.LogSetup;
 import io.raftkv.bootstrap.metrics.BackupMeters;
 import io.raftkv.bootstrap.metrics.DiskMeters;
 import io.raftkv.bootstrap.tls.NodeCertificates;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -55,6 +62,10 @@ final class AlarmMonitor {
   private final ConnectionMonitor connections;
   private final Optional<BackupMeters> backups;
   private final InstantSource clock;
+  private final HealthMonitor health;
+  private final DelayMeter delays;
+  private final SlowNodeRule slowness;
+  private final boolean ownsLog;
   private final Alarms alarms;
   private final AlarmRules rules;
   private volatile List<String> secretFingerprints = List.of();
@@ -75,7 +86,10 @@ final class AlarmMonitor {
       NodeEncryption encryption,
       ConnectionMonitor connections,
       Optional<BackupMeters> backups,
-      InstantSource clock) {
+      HealthMonitor health,
+      DiskLatency disk,
+      Environment environment,
+      Node.Jvm jvm) {
     this.secrets = configuration.value(Settings.JWT_SECRET);
     this.leaderPreference =
         LeaderPreference.ofCode(configuration.value(MemberSettings.LEADER_PREFERENCE));
@@ -90,7 +104,11 @@ final class AlarmMonitor {
     this.encryption = encryption;
     this.connections = connections;
     this.backups = backups;
-    this.clock = clock;
+    this.clock = environment.clock();
+    this.health = health;
+    this.delays = new DelayMeter(disk, System::nanoTime, environment.scheduler()::runAfter);
+    this.slowness = new SlowNodeRule(configuration.value(Settings.NODE_ID));
+    this.ownsLog = jvm == Node.Jvm.OWN;
     this.alarms = new Alarms(clock, new Log4jServerLog());
     this.rules = new AlarmRules(alarms, configuration.electionTimeout());
     replication.reportLostWrites(this::lostWrites);
@@ -134,7 +152,9 @@ final class AlarmMonitor {
     rules.connections(connections.alarm());
     tls.expiresAt().ifPresent(end -> rules.certificate(end, clock.instant()));
     rules.masterKey(encryption.problem());
-    compare();
+    rules.health(health.status());
+    rules.logOutput(ownsLog ? LogSetup.blockedFor() : Duration.ZERO);
+    boolean isSlow = compare();
     NodeCondition evaluated =
         new NodeCondition(
             cluster.leadership().term(),
@@ -147,16 +167,18 @@ final class AlarmMonitor {
             statistics.stateHash(),
             List.of(),
             secretFingerprints,
-            leaderPreference,
+            isSlow ? LeaderPreference.AVOID : leaderPreference,
             statistics.limitBytes(),
-            NodeVersion.commit());
+            NodeVersion.commit(),
+            slowness.delayMillis());
     publish(() -> evaluated);
     if (disarm != null) {
       disarm.complete(null);
     }
   }
 
-  private void compare() {
+  /** Compares the node with the other members, and returns whether it is slow. */
+  private boolean compare() {
     Refusal unavailableReason = replication.log().unavailableReason();
     // A node that was removed, or is out of service, knows nothing about the others.
     boolean takesPart = unavailableReason == null || unavailableReason == Refusal.NO_LEADER;
@@ -172,5 +194,9 @@ final class AlarmMonitor {
           CompletableFuture.supplyAsync(() -> SecretFingerprints.of(secrets, clusterId))
               .thenAccept(fingerprints -> secretFingerprints = fingerprints);
     }
+    String slow =
+        slowness.evaluate(members.size() > 1 ? delays.poll() : null, members, System.nanoTime());
+    rules.slowness(slow);
+    return slow != null;
   }
 }

@@ -6,11 +6,13 @@ import io.raftkv.application.health.AlarmCode;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.logging.LogSetup;
 import io.raftkv.bootstrap.metrics.JvmMeters;
 import io.raftkv.bootstrap.metrics.Series;
 import io.raftkv.bootstrap.tls.NodeCertificates;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The metrics that show the node as a whole. Bound once, then closed once. */
@@ -96,6 +98,14 @@ final class NodeMeters implements AutoCloseable {
         "raftkv_healthy",
         "1 while no restart is needed, as /health says",
         () -> status.status().fatalCondition() == null ? 1 : 0);
+    for (String log : List.of("server", "audit")) {
+      series.total(
+          "raftkv_log_lines_dropped",
+          "lines that an output of the log did not take",
+          () -> LogSetup.dropped(log.equals("audit")),
+          "log",
+          log);
+    }
     for (AlarmCode alarm : AlarmCode.values()) {
       series.gauge(
           "raftkv_alarm",

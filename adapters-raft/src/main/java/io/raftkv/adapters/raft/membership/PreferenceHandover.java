@@ -50,13 +50,13 @@ public final class PreferenceHandover {
     if (info == null || own == null) {
       return;
     }
-    String next = successor.check(info, own.leaderPreference(), name -> reports.recent(name));
+    String next = successor.check(info, own, name -> reports.recent(name));
     if (next != null && !membership.isChanging()) {
-      threads.work(() -> transfer(next));
+      threads.work(() -> transfer(next, TransferTarget.isSlow(own)));
     }
   }
 
-  private void transfer(String next) {
+  private void transfer(String next, boolean isSlow) {
     if (!network.handovers().tryAcquire()) {
       return; // the next tick tries again
     }
@@ -68,9 +68,10 @@ public final class PreferenceHandover {
           && gossip.isAt(next, address)
           && membership.make(ChangeKind.TRANSFER, next, "") instanceof ChangeReply.Done) {
         LOG.info(
-            "{} leads {} now, because of raft.leader_preference",
+            "{} leads {} now, because {}",
             next,
-            options.isFirst() ? "the cluster" : options.group());
+            options.isFirst() ? "the cluster" : options.group(),
+            isSlow ? "this node is slow" : "of raft.leader_preference");
       }
     } finally {
       network.handovers().release();

@@ -2,7 +2,7 @@ package io.raftkv.adapters.raft.membership;
 
 import io.raftkv.adapters.raft.message.PeerStatus;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
-import io.raftkv.application.api.admin.LeaderPreference;
+import io.raftkv.application.api.admin.NodeCondition;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -12,7 +12,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a leader hands over to a voter with a higher {@link LeaderPreference}. That voter
+ * Decides when a leader hands over to a voter with a higher {@link TransferTarget#rank}. That voter
  * must have served and kept up for a while. Followers count that time too, so that the winner of an
  * election can hand over at once. It only computes. Thread-safe.
  */
@@ -22,6 +22,9 @@ final class PreferredSuccessor {
 
   /** The checks for which a voter must lead until the earlier attempts are forgotten. */
   static final int CHECKS_AS_LEADER = 60;
+
+  /** The factor by which a slow leader needs fewer checks, since all writes wait for it. */
+  private static final int HURRY = 5;
 
   private static final int CHECKS_MAX = 32 * CHECKS;
 
@@ -45,7 +48,9 @@ final class PreferredSuccessor {
    * @param reports returns the recent report of another node, or null
    */
   synchronized @Nullable String check(
-      ReplicaInfo info, LeaderPreference own, Function<String, @Nullable PeerStatus> reports) {
+      ReplicaInfo info,
+      @Nullable NodeCondition own,
+      Function<String, @Nullable PeerStatus> reports) {
     Set<String> names = info.members().addresses().keySet();
     voters.keySet().retainAll(names);
     List<PeerStatus> better = new ArrayList<>();
@@ -59,9 +64,10 @@ final class PreferredSuccessor {
       }
       if (leads || report == null || !keepsUp(report)) {
         voter.passed = 0;
-      } else if (++voter.passed >= voter.needed
+      } else if (++voter.passed
+              >= (TransferTarget.isSlow(own) ? voter.needed / HURRY : voter.needed)
           && report.term() == info.term() // else it may be lost together with the former leader
-          && LeaderPreference.of(report.condition()).compareTo(own) > 0) {
+          && TransferTarget.rank(report.condition()) > TransferTarget.rank(own)) {
         better.add(report);
       }
     }

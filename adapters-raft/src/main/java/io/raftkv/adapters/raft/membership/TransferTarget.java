@@ -21,6 +21,9 @@ final class TransferTarget {
   /** The number of entries that a member may have applied less than the one that is furthest. */
   private static final long BEHIND_MAX = 1_000;
 
+  /** The code of the alarm of a node that is far slower than others. */
+  private static final String SLOW = "node_slow";
+
   private TransferTarget() {}
 
   /** Returns the name of the best node; null if none of them can lead. */
@@ -31,11 +34,28 @@ final class TransferTarget {
     return able.stream()
         .filter(report -> report.appliedIndex() >= furthest - BEHIND_MAX)
         .max(
-            Comparator.comparing((PeerStatus report) -> LeaderPreference.of(report.condition()))
+            Comparator.comparingInt((PeerStatus report) -> rank(report.condition()))
                 .thenComparingLong(TransferTarget::warmMillis)
                 .thenComparingLong(PeerStatus::lastLogIndex))
         .map(PeerStatus::nodeId)
         .orElse(null);
+  }
+
+  /** Returns how much a node should lead. A slow node comes after one that only avoids leading. */
+  static int rank(@Nullable NodeCondition condition) {
+    if (isSlow(condition)) {
+      return 0;
+    }
+    return switch (LeaderPreference.of(condition)) {
+      case AVOID -> 1;
+      case NEUTRAL -> 2;
+      case PREFER -> 3;
+    };
+  }
+
+  static boolean isSlow(@Nullable NodeCondition condition) {
+    return condition != null
+        && condition.alarms().stream().anyMatch(alarm -> alarm.code().equals(SLOW));
   }
 
   private static long warmMillis(PeerStatus report) {

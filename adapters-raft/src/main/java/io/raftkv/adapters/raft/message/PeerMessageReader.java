@@ -186,6 +186,9 @@ final class PeerMessageReader {
       condition = condition.withLimitAndCommit(in.getLong(), text());
     }
     long storeMillis = in.hasRemaining() ? in.getLong() : StoreClock.UNKNOWN;
+    if (condition != null && in.hasRemaining()) {
+      condition = condition.withDelay(in.getLong());
+    }
     return new PeerStatus(
         nodeId,
         release,

@@ -358,6 +358,9 @@ final class PeerMessageWriter {
       text(condition.commit());
     }
     out.writeLong(report.storeMillis());
+    if (condition != null) {
+      out.writeLong(condition.delayMillis());
+    }
   }
 
   private void condition(NodeCondition condition) throws IOException {

@@ -6,9 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.raftkv.adapters.raft.message.PeerStatus;
+import io.raftkv.adapters.raft.message.PeerStatuses;
 import io.raftkv.adapters.raft.replica.Members;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
+import io.raftkv.application.api.admin.Alarm;
 import io.raftkv.application.api.admin.LeaderPreference;
+import io.raftkv.application.api.admin.NodeCondition;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -25,12 +28,13 @@ final class PreferredSuccessorTest {
   private static final PeerStatus PREFERRING = report("n2", COMMIT, LeaderPreference.PREFER, "");
 
   private final PreferredSuccessor successor = new PreferredSuccessor();
+  private @Nullable NodeCondition own;
 
   private @Nullable String check(@Nullable String leader, long term, @Nullable PeerStatus report) {
     boolean leads = "n1".equals(leader);
     return successor.check(
         new ReplicaInfo(leads, leads, "", leader, term, COMMIT, COMMIT, term, 0, MEMBERS),
-        LeaderPreference.NEUTRAL,
+        own,
         name -> report != null && report.nodeId().equals(name) ? report : null);
   }
 
@@ -54,6 +58,17 @@ final class PreferredSuccessorTest {
       assertEquals(NEVER, checksUntilHandover(report), report.toString());
     }
     assertEquals(CHECKS, checksUntilHandover(PREFERRING));
+  }
+
+  @Test
+  void aSlowLeaderSoonHandsOverToAnyVoterThatIsNotSlow() {
+    own =
+        new NodeCondition(
+                0, 0, 0, 0, 0, 0, 0, "", List.of(new Alarm("node_slow", "", 0)), List.of())
+            .with(LeaderPreference.AVOID);
+    PeerStatus avoiding = report("n2", COMMIT, LeaderPreference.AVOID, "");
+    assertEquals(2, checksUntilHandover(avoiding));
+    assertEquals(NEVER, checksUntilHandover(PeerStatuses.with(avoiding, own)));
   }
 
   @Test

@@ -246,9 +246,17 @@ final class PeerMessageTest {
     assertConditionWithout(Long.BYTES + Integer.BYTES + newer.commit().length(), report.toBytes());
   }
 
+  @Test
+  void theDelayIsReportedAndIsUnknownForAnOlderVersion() throws MalformedBytesException {
+    NodeCondition slow = Objects.requireNonNull(CONDITION.condition()).withDelay(200);
+    PeerMessage report = new PeerMessage.Report(PeerStatuses.with(REPORT, slow));
+    assertEquals(report, PeerMessage.of(report.toBytes()));
+    assertConditionWithout(0, report.toBytes());
+  }
+
   private static void assertConditionWithout(int beforeTime, byte[] bytes)
       throws MalformedBytesException {
-    int missing = beforeTime + Long.BYTES;
+    int missing = beforeTime + 2 * Long.BYTES;
     ByteBuffer older = ByteBuffer.wrap(Arrays.copyOf(bytes, bytes.length - missing));
     older.putInt(2, older.getInt(2) - missing);
     assertEquals(new PeerMessage.Report(CONDITION), PeerMessage.of(older.array()));

@@ -22,6 +22,8 @@ import java.util.List;
  * @param limitBytes the size at which the node refuses writes; below the quota if the heap fills
  *     first
  * @param commit the commit from which the node was built; empty for an older version
+ * @param delayMillis how long the node's disk or pauses have lately delayed a write; -1 if there
+ *     were no recent writes, and for an older version
  */
 public record NodeCondition(
     long term,
@@ -36,10 +38,43 @@ public record NodeCondition(
     List<String> secretFingerprints,
     LeaderPreference leaderPreference,
     long limitBytes,
-    String commit) {
+    String commit,
+    long delayMillis) {
   public NodeCondition {
     alarms = List.copyOf(alarms);
     secretFingerprints = List.copyOf(secretFingerprints);
+  }
+
+  /** Creates the condition of a node that reports no delay. */
+  public NodeCondition(
+      long term,
+      long uptimeMillis,
+      long sizeBytes,
+      long quotaBytes,
+      long diskFreeBytes,
+      long lastBackupMillis,
+      long stateIndex,
+      String stateHash,
+      List<Alarm> alarms,
+      List<String> secretFingerprints,
+      LeaderPreference leaderPreference,
+      long limitBytes,
+      String commit) {
+    this(
+        term,
+        uptimeMillis,
+        sizeBytes,
+        quotaBytes,
+        diskFreeBytes,
+        lastBackupMillis,
+        stateIndex,
+        stateHash,
+        alarms,
+        secretFingerprints,
+        leaderPreference,
+        limitBytes,
+        commit,
+        -1);
   }
 
   /** Creates the condition of a node that reports no commit, and no limit but its quota. */
@@ -112,7 +147,8 @@ public record NodeCondition(
         secretFingerprints,
         preference,
         limitBytes,
-        commit);
+        commit,
+        delayMillis);
   }
 
   /** Returns the same condition with this limit and commit. */
@@ -130,7 +166,27 @@ public record NodeCondition(
         secretFingerprints,
         leaderPreference,
         newLimitBytes,
-        newCommit);
+        newCommit,
+        delayMillis);
+  }
+
+  /** Returns the same condition with this delay. */
+  public NodeCondition withDelay(long millis) {
+    return new NodeCondition(
+        term,
+        uptimeMillis,
+        sizeBytes,
+        quotaBytes,
+        diskFreeBytes,
+        lastBackupMillis,
+        stateIndex,
+        stateHash,
+        alarms,
+        secretFingerprints,
+        leaderPreference,
+        limitBytes,
+        commit,
+        millis);
   }
 
   /** Returns the same condition with these alarms. */
@@ -148,6 +204,7 @@ public record NodeCondition(
         secretFingerprints,
         leaderPreference,
         limitBytes,
-        commit);
+        commit,
+        delayMillis);
   }
 }

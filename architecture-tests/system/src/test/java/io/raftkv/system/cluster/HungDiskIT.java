@@ -68,6 +68,10 @@ final class HungDiskIT {
           assertEquals(
               200, hung.client().get("/health").status(), "a restart would not repair the disk");
           assertEquals(0, metric(hung, "raftkv_ready"));
+          Await.until(
+              ClusterProcesses.AGREEMENT,
+              "the alarm",
+              () -> metric(hung, "raftkv_alarm{code=\"disk_stalled\"}") == 1);
           assertEquals(1, metric(hung, "raftkv_healthy"));
           writer.awaitAcknowledged(100); // although the node was the leader
           ClusterNode leader = cluster.awaitLeader(others);

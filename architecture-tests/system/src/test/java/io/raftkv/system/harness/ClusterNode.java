@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -55,6 +56,7 @@ public final class ClusterNode implements AutoCloseable {
   private volatile @Nullable InProcessNode local;
   private volatile boolean paused;
   private int etcdPort;
+  private Map<String, String> environment = Map.of();
   private Path distribution = Distribution.FOLDER;
 
   ClusterNode(
@@ -104,6 +106,11 @@ public final class ClusterNode implements AutoCloseable {
     distribution = newDistribution;
   }
 
+  /** Gives the node's process these further variables from its next start on. */
+  public void environment(Map<String, String> variables) {
+    environment = variables;
+  }
+
   /** Sets whether the node runs in the JVM of the tests from its next start on. */
   public void inProcess(boolean here) {
     inProcess = here;
@@ -147,6 +154,7 @@ public final class ClusterNode implements AutoCloseable {
             .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
     builder.environment().keySet().removeIf(variable -> variable.startsWith("RAFTKV_"));
+    builder.environment().putAll(environment);
     Process started = builder.start();
     RUNNING.removeIf(earlier -> !earlier.isAlive());
     RUNNING.add(started);

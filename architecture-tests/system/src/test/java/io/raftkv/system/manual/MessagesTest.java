@@ -194,6 +194,11 @@ final class MessagesTest {
             case CLOCK_WRONG -> "raft.WrongClockTest#leaderWithAWrongClockUsesTheTimeOfTheOthers";
             case CERTIFICATE_EXPIRING, CERTIFICATE_EXPIRED, MASTER_KEY_UNUSABLE ->
                 "process.AdviceIT#aCertificateAndAMasterKeyAreRepairedWithoutARestart";
+            case NODE_SLOW ->
+                "cluster.SickNodesIT#aSlowLeaderHandsOverAndItsAlarmEndsAfterTheRepair";
+            case LOG_BLOCKED -> "cluster.SickNodesIT#aServerWhoseLogNobodyReadsServesAndStops";
+            case DISK_STALLED -> "cluster.HungDiskIT#anotherNodeLeadsUntilTheDiskWorksAgain";
+            case CUT_OFF -> "cluster.SickNodesIT#aNodeThatTakesNoCallsBlamesItsOwnNetwork";
             case CONNECTIONS_FULL -> "process.AdviceIT#aFullPortNeedsAHigherLimit";
           };
       assertTrue(

@@ -73,6 +73,7 @@ final class MonitoringIT {
           "raftkv_history_evicted_age_seconds",
           "raftkv_standby_lag_seconds", // StandbyIT has a standby
           "raftkv_alarm",
+          "raftkv_log_lines_dropped_total", // QueuedAppenderTest drops some
           "raftkv_connections_excess_total",
           "raftkv_raft_state_mismatches",
           "raftkv_raft_clock_ahead_seconds",

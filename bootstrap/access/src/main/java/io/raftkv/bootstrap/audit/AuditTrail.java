@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * not synced.
  */
 public final class AuditTrail implements AuditLog {
-  static final String LOGGER = "raftkv.audit";
+  /** The name of the logger whose lines are events. */
+  public static final String LOGGER = "raftkv.audit";
 
   private static final Logger LOG = LogManager.getLogger(AuditTrail.class);
 

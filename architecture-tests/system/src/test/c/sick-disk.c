@@ -1,0 +1,39 @@
+/*
+ * A library for LD_PRELOAD that makes the syncs of one process slow, or lets them fail. The folder that SICK_DISK names
+ * has the orders, as symbolic links, which are read and replaced atomically:
+ *   delay     points to the milliseconds that each sync takes
+ *   broken    lets all syncs fail
+ *   glitch    lets the next sync fail, which removes the link
+ */
+#define _GNU_SOURCE
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/syscall.h>
+#include <time.h>
+#include <unistd.h>
+
+static const char *order(char path[4096], const char *name) {
+  snprintf(path, 4096, "%s/%s", getenv("SICK_DISK"), name);
+  return path;
+}
+
+static int sick_sync(long call, int file) {
+  char path[4096];
+  char text[16] = {0};
+  if (readlink(order(path, "delay"), text, sizeof text - 1) > 0) {
+    long millis = atol(text);
+    struct timespec left = {millis / 1000, millis % 1000 * 1000000};
+    while (nanosleep(&left, &left) != 0) {
+    }
+  }
+  if (readlink(order(path, "broken"), text, 1) > 0 || unlink(order(path, "glitch")) == 0) {
+    errno = EIO;
+    return -1;
+  }
+  return (int) syscall(call, file);
+}
+
+int fsync(int file) { return sick_sync(SYS_fsync, file); }
+
+int fdatasync(int file) { return sick_sync(SYS_fdatasync, file); }
