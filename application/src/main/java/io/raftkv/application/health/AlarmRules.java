@@ -151,12 +151,11 @@ public final class AlarmRules {
   public void members(boolean hasLeader, List<Member> members, long nanoTime) {
     boolean missing = !hasLeader && !members.isEmpty();
     Duration without = leaderless.check(missing, 0, nanoTime);
-    Quorum quorum = without.compareTo(noLeaderTimeout) >= 0 ? Quorum.of(members) : null;
     alarms.set(
         AlarmCode.NO_LEADER,
-        quorum == null || quorum.leader() != null
+        without.compareTo(noLeaderTimeout) < 0 || alarms.has(AlarmCode.CUT_OFF)
             ? null
-            : "this node knows no leader and takes no writes: " + quorum.text());
+            : "this node knows no leader and takes no writes: " + Quorum.of(members).text());
     List<String> away = new ArrayList<>();
     Map<String, StallTimer> checked = new HashMap<>();
     for (Member member : members) {

@@ -32,8 +32,8 @@ public final class HealthEvaluator {
   /** The extra time that the leader must be silent, so that one unlucky check does not count. */
   static final Duration CUT_OFF = Duration.ofSeconds(1);
 
-  /** The time for which a leader must be unheard. The report of a dead one counts for three. */
-  static final Duration UNHEARD = Duration.ofSeconds(4);
+  /** The time for which a member must lead without calling this node. It may just be starting. */
+  static final Duration UNHEARD = Duration.ofSeconds(2);
 
   private final long silentMillis;
   private final StallTimer disk = newTimer();

@@ -7,6 +7,7 @@ import io.raftkv.application.shard.host.ReplicaHost;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A regular check of the node's health, which keeps the last status for callers. If the disk of a
@@ -70,9 +71,13 @@ public final class HealthMonitor {
         leadership.appliedIndex(),
         follows ? leadership.contactMillis() : 0,
         replication.participation().ended(),
-        unavailable == Refusal.NO_LEADER
-            ? Quorum.of(replication.cluster().lastReported()).leader()
-            : null);
+        unavailable == Refusal.NO_LEADER ? unheardLeader() : null);
+  }
+
+  /** A leader whose calls arrive shows that the network works. This node's disk may be slow. */
+  private @Nullable String unheardLeader() {
+    String leader = Quorum.of(replication.cluster().lastReported()).leader();
+    return leader != null && replication.cluster().cannotCallThisNode(leader) ? leader : null;
   }
 
   /** Returns the result of the last check. */

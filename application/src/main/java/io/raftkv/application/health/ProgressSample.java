@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param contactMillis the time since the node last heard from its leader, in milliseconds; 0 if it
  *     follows none
  * @param ended whether the node's replica has ended for no known reason
- * @param unheardLeader the member that says that it leads, while this node knows no leader; else
- *     null
+ * @param unheardLeader the member that says that it leads, but whose calls do not arrive; else null
  */
 public record ProgressSample(
     boolean writing,

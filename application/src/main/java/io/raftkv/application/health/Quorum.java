@@ -41,7 +41,7 @@ public record Quorum(List<String> responding, List<String> silent, @Nullable Str
       return "this node does not know the members yet";
     }
     if (leader != null) {
-      return leader + " has said that it leads, but this node has no message of that leader";
+      return leader + " has said that it leads, but this node does not follow it yet";
     }
     if (silent.isEmpty()) {
       return "all members answer, so an election should end within seconds";

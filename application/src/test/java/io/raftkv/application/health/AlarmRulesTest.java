@@ -122,10 +122,15 @@ final class AlarmRulesTest {
   @Test
   void aNodeThatTheLeaderDoesNotReachBlamesItsOwnNetwork() {
     Member leader = new Member("n2", "n2:7000", true, "leader", null, null, 0, 0, 0, null);
-    evaluateFor(false, List.of(member("n1", true), leader), Duration.ofMinutes(1));
-    assertEquals("", codes());
+    List<Member> members = List.of(member("n1", true), leader);
+    evaluateFor(false, members, Duration.ofMinutes(1));
+    assertEquals(
+        "this node knows no leader and takes no writes: n2 has said that it leads, but this node does"
+            + " not follow it yet",
+        message());
 
     rules.health(new HealthStatus(new NodeStatus.NotReady("cut_off", "check the network"), null));
+    evaluateFor(false, members, Duration.ZERO);
     assertEquals("cut_off", codes());
     assertEquals("check the network", message());
     rules.health(HealthStatus.WELL);

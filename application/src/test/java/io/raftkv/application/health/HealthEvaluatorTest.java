@@ -92,7 +92,7 @@ final class HealthEvaluatorTest {
   @Test
   void aNodeThatHearsOfALeaderButNotFromItIsCutOffAfterAWhile() {
     ProgressSample unheard = new ProgressSample(false, 10, 5, 5, 0, false, "n2");
-    assertEquals(HealthStatus.WELL, evaluateFor(Duration.ofSeconds(3), () -> unheard));
+    assertEquals(HealthStatus.WELL, evaluateFor(Duration.ofSeconds(1), () -> unheard));
 
     HealthStatus status = evaluateFor(Duration.ofSeconds(1), () -> unheard);
     assertEquals("cut_off", notReady(status));

@@ -34,6 +34,8 @@ public final class InboundReachability {
   /** The members that had answered at the last check, and whose own call was not overdue. */
   private final List<String> mutual = new ArrayList<>();
 
+  private final Set<String> unheard = ConcurrentHashMap.newKeySet();
+
   private int checksUntilAttempt;
   private @Nullable String leader;
   private volatile int checksWithoutLeadersAnswer;
@@ -56,6 +58,11 @@ public final class InboundReachability {
   /** Lets the last answers count for the next check, too. For the thread that checks. */
   void skipRound() {
     answered.addAll(mutual);
+  }
+
+  /** Returns whether the member has answered in two checks since its last call. */
+  public boolean isUnheard(String member) {
+    return unheard.contains(member);
   }
 
   /** Returns whether this node follows a leader that does not answer its calls. */
@@ -86,12 +93,18 @@ public final class InboundReachability {
       } else if (hasAnswered && answersWithoutCall.merge(member, 1, Integer::sum) >= CHECKS) {
         unable++;
       }
+      if (answersWithoutCall.getOrDefault(member, 0) >= 2) {
+        unheard.add(member);
+      } else {
+        unheard.remove(member);
+      }
       if (hasAnswered && answersWithoutCall.getOrDefault(member, 0) < CHECKS - 1) {
         mutual.add(member);
       }
     }
     answered.retainAll(members);
     called.retainAll(members);
+    unheard.retainAll(members);
 
     checksUntilAttempt = Math.max(0, checksUntilAttempt - 1);
     if (info == null || !info.leads() || unable <= members.size() / 2 || checksUntilAttempt > 0) {

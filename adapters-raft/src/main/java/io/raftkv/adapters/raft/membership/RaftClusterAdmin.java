@@ -335,6 +335,11 @@ public final class RaftClusterAdmin implements Cluster {
   }
 
   @Override
+  public boolean cannotCallThisNode(String nodeId) {
+    return reports.reachability().isUnheard(nodeId);
+  }
+
+  @Override
   public boolean isSteady(String nodeId) {
     return reports.isSteady(nodeId);
   }

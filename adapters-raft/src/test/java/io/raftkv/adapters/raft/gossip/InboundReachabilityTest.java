@@ -67,6 +67,15 @@ final class InboundReachabilityTest {
   }
 
   @Test
+  void aMemberIsUnheardOnlyWhileItAnswersWithoutCalling() {
+    assertEquals(0, check(100, "n2", List.of("n2"), List.of()));
+    assertTrue(reachability.isUnheard("n2"));
+    assertFalse(reachability.isUnheard("n3"), "it may be down");
+    assertEquals(0, check(1, "n2", BOTH, BOTH));
+    assertFalse(reachability.isUnheard("n2"));
+  }
+
+  @Test
   void oneAnswerOfTheLeaderIsEnough() {
     assertEquals(0, check(100, "n2", List.of(), BOTH));
     assertEquals(0, check(1, "n2", BOTH, BOTH));

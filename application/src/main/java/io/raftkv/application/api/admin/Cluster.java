@@ -72,6 +72,11 @@ public interface Cluster {
     return List.of();
   }
 
+  /** Returns whether the member answers this node's calls, while none of its own calls arrive. */
+  default boolean cannotCallThisNode(String nodeId) {
+    return false;
+  }
+
   /** Returns the sorted names of the voters among {@link #lastReported}, often at less cost. */
   default List<String> voters() {
     return lastReported().stream().filter(Member::voter).map(Member::id).sorted().toList();
