@@ -375,6 +375,7 @@ final class WallsTest {
             "io.raftkv.bootstrap.debug.FileJob", // end with their files
             "io.raftkv.bootstrap.TcpGateway", // end with their connections
             "io.raftkv.bootstrap.health.G1Sizer", // ends with its marking
+            "io.raftkv.bootstrap.logging.QueuedAppender", // lasts as long as the process
             "io.raftkv.bootstrap.Main",
             "io.raftkv.bootstrap.tools.backup.DrillCommand"); // a shutdown hook
     noClasses()

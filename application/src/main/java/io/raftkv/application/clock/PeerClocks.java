@@ -31,6 +31,10 @@ final class PeerClocks {
     readings.put(name, new Reading(wall, store));
   }
 
+  boolean contains(String name) {
+    return readings.containsKey(name);
+  }
+
   /**
    * Returns the offsets that no majority of the voters' wall clocks contradicts. A majority has
    * reached the lower bound, and a majority has not passed the upper one. Returns null if too few

@@ -42,6 +42,9 @@ public final class StoreClock implements InstantSource {
    */
   private static final long SLEW_MAX_MICROS = 2 * APART_MICROS + TOLERANCE_MICROS;
 
+  /** The longest time for which a request with a deadline waits for its turn. */
+  static final Duration IN_FLIGHT = Duration.ofSeconds(3);
+
   private static final int JUMPS_KEPT = 16;
 
   private final InstantSource wall;
@@ -53,6 +56,7 @@ public final class StoreClock implements InstantSource {
   private volatile LongSupplier logMillis = () -> 0;
   private volatile Course course;
   private volatile boolean isSettled;
+  private volatile long steadyFromMicros;
   private long settledMicros; // guarded by this
   private long settledMillis; // guarded by this
 
@@ -197,6 +201,19 @@ public final class StoreClock implements InstantSource {
     return isSettled;
   }
 
+  /**
+   * Returns whether the deadlines in this node's requests are in the store's time. Just after a
+   * start with a wrong clock, a request may still have one by that clock.
+   */
+  public boolean givesDeadlines() {
+    return settle() && elapsedMicros() >= steadyFromMicros;
+  }
+
+  /** Returns whether the clocks of that node were {@linkplain #compare compared} yet. */
+  public boolean knows(String nodeId) {
+    return peers.contains(nodeId);
+  }
+
   /** Compares the time with the wall clocks. Call this at least every second. */
   public void adjust() {
     if (trustsWall) {
@@ -224,6 +241,9 @@ public final class StoreClock implements InstantSource {
       offset = running.stream().min(Comparator.comparingLong(Offset::most)).get().nearest(offset);
     } else if (majority != null) {
       offset = Math.max(ofLog, firstOffset(majority, offset, ofLog));
+    }
+    if (Math.abs(offset - course.offset()) > TOLERANCE_MICROS) {
+      steadyFromMicros = now + micros(IN_FLIGHT);
     }
     course = new Course(offset, 0, now);
     if (!running.isEmpty() || (majority != null && log != UNKNOWN)) {

@@ -74,6 +74,7 @@ public final class Group {
   private final ValueEraser eraser;
   private volatile boolean isStarted;
   private volatile BooleanSupplier knowsTime = () -> true;
+  private volatile BooleanSupplier givesDeadlines = () -> true;
   private final CleanupTask cleanup;
   private volatile ReplicatedState state;
   private volatile HistoryReach historyReach = HistoryReach.UNKNOWN;
@@ -212,11 +213,17 @@ public final class Group {
    */
   public void heed(StoreClock clock, boolean isFirst) {
     knowsTime = clock::settle;
+    givesDeadlines = clock::givesDeadlines;
     historyCompactor.checkAges(clock::vouchesFor);
     store.interpretTimes(clock::otherMeanings);
     if (isFirst) {
       clock.startAfter(this::logMillis);
     }
+  }
+
+  /** Works as {@link StoreClock#givesDeadlines}. */
+  public boolean givesDeadlines() {
+    return givesDeadlines.getAsBoolean();
   }
 
   /** Returns the replicated time, once the state has all that was committed before the start. */

@@ -129,6 +129,9 @@ public final class Readiness {
     if (byHealth == null && readGate.hasCaughtUp() && hold != null && hold.isStarting()) {
       return because("recovering", hold.why());
     }
+    if (byHealth == null && readGate.hasCaughtUp() && !shards.first().givesDeadlines()) {
+      return because("recovering", "the node is learning the store's time; wait");
+    }
     long lag =
         Math.max(leadership.commitIndex(), part.leaderCommitIndex()) - leadership.appliedIndex();
     if (byHealth != null || (reads.arePrompt() && lag <= LAG_MAX)) {

@@ -8,6 +8,7 @@ import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.Leases;
 import io.raftkv.application.api.kv.PageQuery;
 import io.raftkv.application.api.kv.PageReply;
+import io.raftkv.application.lease.LifetimeMapping;
 import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.application.shard.routing.ReadRouter;
 import io.raftkv.application.shard.routing.RetryBudget;
@@ -15,6 +16,7 @@ import io.raftkv.application.shard.routing.ShardSpan;
 import io.raftkv.application.shard.rpc.RequestContext;
 import io.raftkv.application.shard.txn.TransactionCounts;
 import io.raftkv.application.store.WriteHold;
+import io.raftkv.domain.command.ClockCorrection;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.standby.StandbyState;
@@ -52,6 +54,11 @@ final class ShardedStore implements KeyValueStore {
     if (hold != null && request instanceof KvRequest.Write<R>) {
       return CompletableFuture.completedFuture(request.refused(hold.refusal()));
     }
+    if (request instanceof KvRequest.Write<R> write
+        && !groups.first().givesDeadlines()
+        && hasDeadline(write)) {
+      return CompletableFuture.completedFuture(request.refused(Refusal.RECOVERING));
+    }
     if (request instanceof KvRequest.Write<R> && isDemotedWithShards()) {
       return CompletableFuture.completedFuture(request.refused(Refusal.NOT_PRIMARY));
     }
@@ -74,6 +81,12 @@ final class ShardedStore implements KeyValueStore {
           request.futureOf(bump, new ShardedCompaction(groups, caller).run(bump));
       case KvRequest.Write<R> write -> router.run(write);
     };
+  }
+
+  private static boolean hasDeadline(KvRequest.Write<?> write) {
+    ClockCorrection shift = new ClockCorrection(1);
+    return write instanceof KvRequest.SetTimeToLive
+        || !new LifetimeMapping(shift::correct, shift::correct).applyTo(write).equals(write);
   }
 
   private <R, Q extends KvRequest.Read<R>> CompletableFuture<R> readKey(

@@ -237,6 +237,19 @@ final class StoreClockTest {
   }
 
   @Test
+  void aMemberThatStartsWithAWrongClockGivesDeadlinesOnlyOnceOlderRequestsAreOver() {
+    startThree();
+    StoreClock right = start("n2", 0).clock;
+    StoreClock wrong = start("n3", -MINUTE).clock;
+    assertFalse(right.givesDeadlines() || wrong.givesDeadlines());
+    run(SECOND);
+    assertTrue(right.givesDeadlines());
+    assertFalse(wrong.givesDeadlines());
+    run(StoreClock.IN_FLIGHT.toMillis());
+    assertTrue(wrong.givesDeadlines());
+  }
+
+  @Test
   void aClusterFollowsItsMajorityOnlyOnceTheJumpHasLasted() {
     startThree();
     machine("n1").error = DAY;

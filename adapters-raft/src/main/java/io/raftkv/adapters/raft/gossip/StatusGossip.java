@@ -285,6 +285,10 @@ public final class StatusGossip {
         introduceTo(others().getOrDefault(report.nodeId(), report.address()));
       }
       process(report);
+      String address = identity.isInFirstGroup() ? others().get(report.nodeId()) : null;
+      if (address != null && !clock.knows(report.nodeId()) && !clock.settle()) {
+        var _ = poll(report.nodeId(), address); // the first write need not wait for the next poll
+      }
     }
     return new PeerMessage.ReportReply(ownReport(), rejectionReason);
   }

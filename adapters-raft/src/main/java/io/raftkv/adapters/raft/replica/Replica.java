@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -138,6 +139,11 @@ public final class Replica implements Closeable {
       }
       started = true;
       return replica;
+    } catch (CompletionException e) { // Ratis opens the log on another thread
+      if (e.getCause() instanceof IOException failure) {
+        throw failure;
+      }
+      throw e;
     } finally {
       if (!started) {
         server.close();
