@@ -28,7 +28,8 @@ SEEDED = $(MVN) -q test -am -Draftkv.quiet=false -Dsurefire.failIfNoSpecifiedTes
 	test-chaos-shards test-long test-operator test-recipes test-upgrade bench-shards bench-shards-quick bench-encryption \
 	bench-grpc bench-grpc-quick bench-etcd bench-etcd-quick bench-goals bench-goals-quick test-coverage \
 	test-operations certs raft-cluster raft-cluster-stop docker-up docker-down dist packages lint verify fix clean \
-	build-server build-cli install test-race release test-etcd-suites test-mutations test-damage
+	build-server build-cli install test-race release test-etcd-suites test-mutations test-damage \
+	bench-sick-nodes
 
 build:              ## build bin/kvstore, bin/kvcli and bin/raftkv, if a source has changed
 	$(MVN) -q -Prun -Draftkv.flags=--version
@@ -121,6 +122,8 @@ bench-shards: dist  ## measure shards on three to seven nodes for five minutes
 	SECTIONS="machine shards-growth shards-costs" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
 bench-shards-quick: dist  ## the same, but short, only to see that the benchmark works
 	SECTIONS="machine shards-growth shards-costs" DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)
+bench-sick-nodes: dist  ## compare what one sick node does to RaftKV and to etcd, for 15 minutes, as root: ROWS=pattern
+	bootstrap/benchmarks/sick-nodes/run.py $(DIST) "$$ROWS"
 bench-encryption: dist  ## compare puts with and without encryption for 15 minutes
 	SECTIONS="machine encryption" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
 test-coverage:      ## run the tests of verify with coverage reports in each module's target/site/jacoco
