@@ -30,6 +30,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import org.apache.logging.log4j.CloseableThreadContext;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
@@ -59,6 +60,7 @@ final class ProposalRouter {
   private final int entryBytesMax;
   private final BatchMerger merger;
   private final SharedLimit.Share share;
+  private final OpenForwards forwards = new OpenForwards(System::nanoTime);
   private final Set<Attempt> paused = ConcurrentHashMap.newKeySet();
   private volatile IntSupplier formatInUse = () -> BatchCodec.OLDEST_FORMAT;
 
@@ -118,6 +120,15 @@ final class ProposalRouter {
     merger.stopMerging();
   }
 
+  /** Works as {@link OpenForwards#abandon}, if this node knows a leader. */
+  void abandonForwards(Predicate<String> isSick) {
+    Replica replica = current.get();
+    String leaderId = replica == null ? null : replica.leaderId();
+    if (leaderId != null) {
+      forwards.abandon(leaderId, isSick);
+    }
+  }
+
   /** Refuses the batches that wait for a leader. Call this once the group serves no more. */
   void refuseWaiting() {
     paused.forEach(Attempt::resume);
@@ -157,6 +168,9 @@ final class ProposalRouter {
     }
 
     private void send() {
+      if (reply.isDone()) {
+        return; // abandoned, so the caller may have gone on
+      }
       Refusal refusal = serving.refusal();
       if (refusal != null) {
         reply.complete(new AppendReply.Refused(refusal));
@@ -173,11 +187,12 @@ final class ProposalRouter {
                 .whenComplete(
                     (submitted, error) -> guarded(() -> handleSubmitted(submitted, error)));
       } else {
-        String leader = info.leaderId() == null ? null : info.members().address(info.leaderId());
-        if (leader == null) {
+        String leaderId = info.leaderId();
+        String leader = leaderId == null ? null : info.members().address(leaderId);
+        if (leaderId == null || leader == null) {
           retryLater();
         } else {
-          forward(leader);
+          forward(leaderId, leader);
         }
       }
     }
@@ -193,7 +208,7 @@ final class ProposalRouter {
       }
     }
 
-    private void forward(String leader) {
+    private void forward(String leaderId, String leader) {
       UUID clusterId = identity.clusterId();
       if (clusterId == null) {
         retryLater();
@@ -202,6 +217,7 @@ final class ProposalRouter {
       long began = System.nanoTime();
       PeerMessage request =
           new PeerMessage.Forward(clusterId, traces, new PeerMessage.Bytes(encoded.duplicate()));
+      forwards.add(reply, leaderId);
       var _ =
           peers
               .call(leader, request, timeLeft())
@@ -209,6 +225,7 @@ final class ProposalRouter {
                   (response, error) ->
                       guarded(
                           () -> {
+                            forwards.remove(reply);
                             observer.forwarded(System.nanoTime() - began);
                             if (response == null) {
                               handleFailure(error);

@@ -376,6 +376,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   @Override
   public LogStart start(ReplicatedState state) throws IOException {
     router.neverHoldBack(state::formatInUse);
+    events.onNewLeader(() -> threads.after(EARLY_PERIOD, this::abandonForwards));
     ReplicaPorts ports =
         new ReplicaPorts(
             state, snapshots, codec, options.cipher(), applied, limit, this::keepLost, events);
@@ -474,7 +475,13 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     return snapshot();
   }
 
+  /** The reports of an idle shard are rare, but a shard with writes under way is not idle. */
+  private void abandonForwards() {
+    router.abandonForwards(reports::isSick);
+  }
+
   private void runTasks() {
+    abandonForwards();
     ReplicaInfo info = current.info();
     if (reports.reachability().mustYield(info)) {
       changes.yieldLeadership("the other nodes cannot call this one at " + identity.address());

@@ -18,7 +18,7 @@ import java.util.UUID;
 
 /** Builds the {@link PeerStatus} reports that this node sends to the other nodes. Thread-safe. */
 public final class LocalStatus {
-  private static final String DISK_STALLED = "disk_stalled";
+  static final String DISK_STALLED = "disk_stalled";
 
   private final PeerNetwork network;
   private final LocalIdentity identity;

@@ -74,6 +74,15 @@ public final class PeerStatusTable {
     return last == null || now - last.atNanos() > ageMax ? null : last.report();
   }
 
+  /** Returns whether the node has missed a report, or says that it is slow or its disk hangs. */
+  public boolean isSick(String nodeId) {
+    Received last = received.get(nodeId);
+    return last == null
+        || nanoTime.getAsLong() - last.atNanos() > RECENT.toNanos() / 2
+        || last.report().unavailableReason().equals(LocalStatus.DISK_STALLED)
+        || PeerStatus.isSlow(last.report().condition());
+  }
+
   /** Returns the last report of each node, however old. */
   public List<PeerStatus> all() {
     return received.values().stream().map(Received::report).toList();

@@ -54,6 +54,7 @@ public final class ReplicaEventHandler implements ReplicaEvents {
   private final RaftThreads threads;
   private final RaftObserver observer;
   private final ElectionHistory elections = new ElectionHistory();
+  private volatile Runnable onNewLeader = () -> {};
 
   public ReplicaEventHandler(
       String group,
@@ -88,7 +89,13 @@ public final class ReplicaEventHandler implements ReplicaEvents {
     long term = replica == null ? 0 : replica.term();
     if (elections.recordLeader(leaderId, term)) {
       LOG.info("{} leads {}in term {}", leaderId, group.isEmpty() ? "" : group + " ", term);
+      onNewLeader.run();
     }
+  }
+
+  /** Sets what runs when there is a new leader. It must not block. */
+  public void onNewLeader(Runnable action) {
+    onNewLeader = action;
   }
 
   /** Returns the leaders since this node's start. */

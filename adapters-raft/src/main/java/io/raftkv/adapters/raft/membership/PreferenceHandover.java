@@ -5,6 +5,7 @@ import io.raftkv.adapters.raft.gossip.StatusGossip;
 import io.raftkv.adapters.raft.group.CurrentReplica;
 import io.raftkv.adapters.raft.group.RaftThreads;
 import io.raftkv.adapters.raft.message.PeerMessage.ChangeKind;
+import io.raftkv.adapters.raft.message.PeerStatus;
 import io.raftkv.adapters.raft.network.PeerNetwork;
 import io.raftkv.adapters.raft.options.RaftOptions;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
@@ -52,7 +53,7 @@ public final class PreferenceHandover {
     }
     String next = successor.check(info, own, name -> reports.recent(name));
     if (next != null && !membership.isChanging()) {
-      threads.work(() -> transfer(next, TransferTarget.isSlow(own)));
+      threads.work(() -> transfer(next, PeerStatus.isSlow(own)));
     }
   }
 

@@ -64,8 +64,7 @@ final class PreferredSuccessor {
       }
       if (leads || report == null || !keepsUp(report)) {
         voter.passed = 0;
-      } else if (++voter.passed
-              >= (TransferTarget.isSlow(own) ? voter.needed / HURRY : voter.needed)
+      } else if (++voter.passed >= (PeerStatus.isSlow(own) ? voter.needed / HURRY : voter.needed)
           && report.term() == info.term() // else it may be lost together with the former leader
           && TransferTarget.rank(report.condition()) > TransferTarget.rank(own)) {
         better.add(report);

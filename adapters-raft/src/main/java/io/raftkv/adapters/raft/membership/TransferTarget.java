@@ -21,9 +21,6 @@ final class TransferTarget {
   /** The number of entries that a member may have applied less than the one that is furthest. */
   private static final long BEHIND_MAX = 1_000;
 
-  /** The code of the alarm of a node that is far slower than others. */
-  private static final String SLOW = "node_slow";
-
   private TransferTarget() {}
 
   /** Returns the name of the best node; null if none of them can lead. */
@@ -43,7 +40,7 @@ final class TransferTarget {
 
   /** Returns how much a node should lead. A slow node comes after one that only avoids leading. */
   static int rank(@Nullable NodeCondition condition) {
-    if (isSlow(condition)) {
+    if (PeerStatus.isSlow(condition)) {
       return 0;
     }
     return switch (LeaderPreference.of(condition)) {
@@ -51,11 +48,6 @@ final class TransferTarget {
       case NEUTRAL -> 2;
       case PREFER -> 3;
     };
-  }
-
-  static boolean isSlow(@Nullable NodeCondition condition) {
-    return condition != null
-        && condition.alarms().stream().anyMatch(alarm -> alarm.code().equals(SLOW));
   }
 
   private static long warmMillis(PeerStatus report) {

@@ -63,6 +63,12 @@ public record PeerStatus(
     securitySettings = List.copyOf(securitySettings);
   }
 
+  /** Returns whether a node in this condition has the alarm that it is far slower than others. */
+  public static boolean isSlow(@Nullable NodeCondition condition) {
+    return condition != null
+        && condition.alarms().stream().anyMatch(alarm -> alarm.code().equals("node_slow"));
+  }
+
   /** The hash of the state after an entry. */
   public record Sample(long index, long high, long low) {}
 }
