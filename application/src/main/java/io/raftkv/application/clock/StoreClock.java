@@ -60,9 +60,10 @@ public final class StoreClock implements InstantSource {
   private long settledMicros; // guarded by this
   private long settledMillis; // guarded by this
 
-  /** Whether the time for which the node was stopped is believed. Guarded by this. */
+  /** Whether the clocks have agreed with the time well after the start. Guarded by this. */
   private boolean isStartProven;
 
+  private @Nullable Offset lastMajority; // guarded by this
   private @Nullable Doubt doubt; // guarded by this
   private final Deque<Jump> jumps = new ArrayDeque<>(); // guarded by this
 
@@ -225,6 +226,7 @@ public final class StoreClock implements InstantSource {
     synchronized (this) {
       Offset own = readWall();
       Offset majority = peers.ofMajority(names, own);
+      lastMajority = majority;
       if (!isSettled) {
         start(own, majority, peers.storeTimes(names), log);
       } else if (majority != null) {
@@ -249,7 +251,6 @@ public final class StoreClock implements InstantSource {
     if (!running.isEmpty() || (majority != null && log != UNKNOWN)) {
       settledMicros = now;
       settledMillis = millisAt(now);
-      isStartProven = !running.isEmpty() || log == 0 || offset - ofLog <= APART_MICROS;
       isSettled = true;
     }
   }
@@ -263,6 +264,26 @@ public final class StoreClock implements InstantSource {
       return majority.nearest(own);
     }
     return majority.least() < ofLog - APART_MICROS ? majority.most() : majority.least();
+  }
+
+  /**
+   * Notes the time of a shard's log, which is read only after the time was settled. If the clocks
+   * disagreed then, it may prove that the earlier one was wrong. Does not block.
+   */
+  public void noteLog(long millis) {
+    if (trustsWall || millis <= millis() + CommandBatch.CLOCKS_APART_MILLIS) {
+      return;
+    }
+    synchronized (this) {
+      long now = elapsedMicros();
+      Offset majority = lastMajority;
+      if (majority != null
+          && millis * 1_000 - now <= majority.most() + TOLERANCE_MICROS
+          && majority.most() > course.offset()) {
+        course = new Course(majority.most(), 0, now);
+        steadyFromMicros = now + micros(IN_FLIGHT);
+      }
+    }
   }
 
   private void approach(long offset, List<Offset> running) {
@@ -301,8 +322,8 @@ public final class StoreClock implements InstantSource {
 
   /**
    * Returns whether data that seem to have this age may be deleted for it. After a jump, that takes
-   * as much elapsed time. After a start long after the last write, the wall clock may be wrong, and
-   * gets some minutes to be corrected.
+   * as much elapsed time. At a start, the clocks and the log may all be wrong, so the clocks get
+   * some minutes to be corrected.
    */
   public synchronized boolean vouchesFor(Duration age) {
     long before = elapsedMicros() - micros(age);

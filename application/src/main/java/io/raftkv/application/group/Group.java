@@ -46,6 +46,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +75,7 @@ public final class Group {
   private final ValueEraser eraser;
   private volatile boolean isStarted;
   private volatile BooleanSupplier knowsTime = () -> true;
+  private volatile LongConsumer logTimes = _ -> {};
   private volatile BooleanSupplier givesDeadlines = () -> true;
   private final CleanupTask cleanup;
   private volatile ReplicatedState state;
@@ -159,6 +161,7 @@ public final class Group {
     cleanup = new CleanupTask(stateMachine, () -> state, environment.scheduler());
     publisher.onPublished(
         () -> {
+          noteTime();
           watches.published();
           packing.startIfDue();
           cleanup.startIfDue();
@@ -218,7 +221,13 @@ public final class Group {
     store.interpretTimes(clock::otherMeanings);
     if (isFirst) {
       clock.startAfter(this::logMillis);
+    } else {
+      logTimes = clock::noteLog;
     }
+  }
+
+  private void noteTime() {
+    logTimes.accept(stateMachine.view().clockMillis());
   }
 
   /** Works as {@link StoreClock#givesDeadlines}. */
@@ -249,6 +258,7 @@ public final class Group {
     LogStart start = replication.start(state);
     if (start instanceof LogStart.Ready) {
       isStarted = true;
+      noteTime(); // that of the snapshot
       var _ = readGate.whenCaughtUp(); // completes at once if there are no peers
       if (readGate.hasCaughtUp() && knowsTime.getAsBoolean()) {
         removeExpiredKeys();

@@ -241,9 +241,9 @@ public final class AlarmRules {
                 + Math.round(Math.abs(aheadMillis) / 1e3)
                 + " s "
                 + (aheadMillis > 0 ? "ahead of" : "behind")
-                + " the store's time, which follows only what most members' clocks show for "
+                + " the store's time; set it. If it is right, wait: the store follows most clocks within "
                 + StoreClock.LASTING.toMinutes()
-                + " minutes; set it");
+                + " minutes");
   }
 
   /** Evaluates the node's health, whose troubles with its disk and its network are alarms too. */

@@ -49,7 +49,9 @@ public final class Problems {
                   + " SIZE");
       case DISK_FULL -> unavailable("disk_full", "the disk is full; make room, then retry");
       case LOG_STALLED ->
-          unavailable("log_stalled", "the log gets no new file; see the server's log, then retry");
+          unavailable(
+              "log_stalled",
+              "the log gets no new file, or has just failed; see the server's log, then retry");
       case LOG_FAILED ->
           unavailable("log_failed", "the log cannot be written; see the log, then restart");
       case TIMED_OUT -> unavailable("timeout", "the request waited too long; retry");

@@ -105,6 +105,7 @@ final class StoreClockTest {
     run(SECOND);
     assertEquals(0, alone.clock.aheadMillis());
     assertEquals(List.of(), alone.clock.otherMeanings(now - SECOND));
+    run(SECOND);
     assertTrue(alone.clock.vouchesFor(Duration.ofDays(1)));
   }
 
@@ -143,6 +144,7 @@ final class StoreClockTest {
     alone.error = 1_500;
     run(SECOND);
     assertAllAhead(1_500);
+    run(LASTING);
     assertTrue(alone.clock.vouchesFor(Duration.ofDays(1)));
   }
 
@@ -218,6 +220,36 @@ final class StoreClockTest {
     start("n1", error);
     start("n2", 0);
     run(2 * SECOND);
+    assertAllAhead(0);
+  }
+
+  @Test
+  void neitherAnotherMemberNorTheLogProvesAStart() {
+    voters = THREE;
+    log = now + 2 * DAY; // an earlier start has had the same wrong clocks
+    THREE.forEach(name -> start(name, 2 * DAY));
+    run(LASTING - MINUTE);
+    running.values().forEach(one -> assertFalse(one.clock.vouchesFor(Duration.ofDays(1))));
+
+    THREE.forEach(name -> start(name, 0));
+    run(2 * LASTING);
+    assertAllAhead(0);
+    running.values().forEach(one -> assertFalse(one.clock.vouchesFor(Duration.ofDays(1))));
+  }
+
+  @Test
+  void aShardsLogDecidesBetweenTwoClocksButOverrulesNone() {
+    voters = THREE;
+    log = now - 2 * DAY;
+    start("n1", 0);
+    start("n2", -DAY);
+    run(2 * SECOND);
+    assertAllAhead(-DAY);
+
+    running.values().forEach(one -> one.clock.noteLog(now + DAY));
+    assertAllAhead(-DAY);
+    running.values().forEach(one -> one.clock.noteLog(now - MINUTE));
+    run(2 * LASTING);
     assertAllAhead(0);
   }
 

@@ -33,13 +33,18 @@ public final class ServingState {
     stop(new UnavailableReason(refusal, reason, false));
   }
 
-  /** Takes the node out of service until a restart, because its log has failed. */
+  /**
+   * Takes the node out of service until a restart, because its log has failed. That also ends a
+   * wait for a stalled log.
+   */
   public void logFailed(String reason) {
     stop(new UnavailableReason(Refusal.LOG_FAILED, reason + ", then restart it", true));
   }
 
   private synchronized void stop(UnavailableReason reason) {
-    if (unavailableReason == null && !closed) { // a stop interrupts threads that use the disk
+    UnavailableReason known = unavailableReason;
+    boolean isWorse = known != null && known.refusal() == Refusal.LOG_STALLED && reason.restart();
+    if ((known == null || isWorse) && !closed) { // a stop interrupts threads that use the disk
       unavailableReason = reason;
       if (group.isEmpty()) {
         LOG.error("this node stops serving ({}): {}", code(reason.refusal()), reason.reason());

@@ -212,9 +212,6 @@ public final class ReplicaSupervisor {
       isRecovering = true;
       serving.stop(Refusal.LOG_STALLED, reason + "; the node tries again, but check its disk");
     } else {
-      if (isRecovering) {
-        serveAgain();
-      }
       serving.logFailed(reason + "; repair its disk");
     }
   }

@@ -116,7 +116,7 @@ final class WrongClockTest {
     assertTimeOfAll(NOW);
     assertKeysEnd(2);
     assertTrue(node.clock().instant().isBefore(NOW.plus(MINUTE)));
-    assertTrue(nodes.alarms(leader).matches("clock_wrong: .* ahead of .*; set it"));
+    assertTrue(nodes.alarms(leader).matches("clock_wrong: .* ahead of .*; set it.*"));
     assertEquals("", nodes.alarms(follower));
     nodes.at(leader, NOW);
     assertEquals("", nodes.alarms(leader));
