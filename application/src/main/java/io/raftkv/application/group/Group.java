@@ -230,6 +230,13 @@ public final class Group {
     logTimes.accept(stateMachine.view().clockMillis());
   }
 
+  /** Returns the store's time; that of the log while the clock of a new process may be ahead. */
+  public long reachedMillis() {
+    return knowsTime.getAsBoolean()
+        ? replication.clock().millis()
+        : stateMachine.view().clockMillis();
+  }
+
   /** Works as {@link StoreClock#givesDeadlines}. */
   public boolean givesDeadlines() {
     return givesDeadlines.getAsBoolean();

@@ -61,9 +61,9 @@ public interface LocalReplicas {
     return first().replication().cluster().lastReported();
   }
 
-  /** Returns the time of the cluster's clock, which stamps the log, in milliseconds. */
+  /** Returns a time that the store has certainly reached, in milliseconds. */
   default long clusterMillis() {
-    return first().replication().clock().millis();
+    return first().reachedMillis();
   }
 
   /** Returns the shard map as this node knows it now. */
