@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
@@ -17,35 +18,40 @@ final class OpenForwards {
   /** The time that even a sick node gets for its response, since that makes the outcome known. */
   static final Duration GRACE = Duration.ofSeconds(1);
 
-  private final Map<CompletableFuture<AppendReply>, Sent> open = new ConcurrentHashMap<>();
+  private final Map<Long, Sent> open = new ConcurrentHashMap<>();
+  private final AtomicLong numbers = new AtomicLong();
   private final LongSupplier nanoTime;
 
-  private record Sent(String leaderId, long atNanos) {}
+  private record Sent(CompletableFuture<AppendReply> reply, String leaderId, long atNanos) {}
 
   OpenForwards(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
   }
 
-  void add(CompletableFuture<AppendReply> reply, String leaderId) {
-    open.put(reply, new Sent(leaderId, nanoTime.getAsLong()));
+  /** Notes a batch, and returns its number for {@link #remove}. */
+  long add(CompletableFuture<AppendReply> reply, String leaderId) {
+    long number = numbers.incrementAndGet();
+    open.put(number, new Sent(reply, leaderId, nanoTime.getAsLong()));
+    return number;
   }
 
-  void remove(CompletableFuture<AppendReply> reply) {
-    open.remove(reply);
+  void remove(long number) {
+    open.remove(number);
   }
 
   /** Reports an unknown outcome for the batches that wait for a sick node that no longer leads. */
   void abandon(String leaderId, Predicate<String> isSick) {
     long now = nanoTime.getAsLong();
     open.forEach(
-        (reply, sent) -> {
+        (number, sent) -> {
           if (!sent.leaderId().equals(leaderId)
               && now - sent.atNanos() >= GRACE.toNanos()
               && isSick.test(sent.leaderId())
-              && open.remove(reply, sent)) {
-            reply.complete(
-                new AppendReply.Unknown(
-                    "the former leader " + sent.leaderId() + " is slow, or does not answer"));
+              && open.remove(number) != null) {
+            sent.reply()
+                .complete(
+                    new AppendReply.Unknown(
+                        "the former leader " + sent.leaderId() + " is slow, or does not answer"));
           }
         });
   }

@@ -217,7 +217,7 @@ final class ProposalRouter {
       long began = System.nanoTime();
       PeerMessage request =
           new PeerMessage.Forward(clusterId, traces, new PeerMessage.Bytes(encoded.duplicate()));
-      forwards.add(reply, leaderId);
+      long number = forwards.add(reply, leaderId);
       var _ =
           peers
               .call(leader, request, timeLeft())
@@ -225,7 +225,7 @@ final class ProposalRouter {
                   (response, error) ->
                       guarded(
                           () -> {
-                            forwards.remove(reply);
+                            forwards.remove(number);
                             observer.forwarded(System.nanoTime() - began);
                             if (response == null) {
                               handleFailure(error);

@@ -14,7 +14,7 @@ final class OpenForwardsTest {
 
   @Test
   void onlyAnOldBatchAtASickFormerLeaderIsAbandoned() {
-    forwards.add(reply, "n1");
+    var _ = forwards.add(reply, "n1");
     forwards.abandon("n2", _ -> true);
     assertFalse(reply.isDone(), "the response may be under way");
 
@@ -30,8 +30,7 @@ final class OpenForwardsTest {
 
   @Test
   void aBatchThatIsSentAgainIsLeftAlone() {
-    forwards.add(reply, "n1");
-    forwards.remove(reply);
+    forwards.remove(forwards.add(reply, "n1"));
     now += OpenForwards.GRACE.toNanos();
     forwards.abandon("n2", _ -> true);
     assertFalse(reply.isDone());

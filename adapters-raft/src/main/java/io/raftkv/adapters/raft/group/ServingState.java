@@ -38,7 +38,12 @@ public final class ServingState {
    * wait for a stalled log.
    */
   public void logFailed(String reason) {
-    stop(new UnavailableReason(Refusal.LOG_FAILED, reason + ", then restart it", true));
+    stopUntilRestart(reason + ", then restart it");
+  }
+
+  /** Works as {@link #logFailed}, for a reason that advises the restart itself. */
+  public void stopUntilRestart(String reason) {
+    stop(new UnavailableReason(Refusal.LOG_FAILED, reason, true));
   }
 
   private synchronized void stop(UnavailableReason reason) {

@@ -350,11 +350,11 @@ public final class ReplicaSupervisor {
       }
       case StartCheck.Decision.Damaged damaged -> {
         serveAgain();
-        serving.logFailed(damaged.what() + "; a start repairs that, so check its disk");
+        serving.stopUntilRestart(damaged.what() + "; restart it, so that it is repaired");
       }
       case StartCheck.Decision.Create _, StartCheck.Decision.AwaitAdmission _ -> {
         serveAgain();
-        serving.logFailed("its log is missing; check its disk");
+        serving.stopUntilRestart("its log is missing; restart it");
       }
     }
   }
