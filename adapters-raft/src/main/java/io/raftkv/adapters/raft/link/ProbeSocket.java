@@ -9,6 +9,7 @@ import java.io.OutputStream;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.StandardProtocolFamily;
@@ -50,8 +51,8 @@ public final class ProbeSocket extends Socket {
   }
 
   /**
-   * Connects. Returns false if the peer's machine says that nothing listens, at any of its
-   * addresses.
+   * Connects. Returns false if the peer's machine says that nothing listens, at each of its
+   * addresses that is of a kind that this machine has.
    *
    * @param source the address to call from; null if the system chooses
    */
@@ -64,7 +65,7 @@ public final class ProbeSocket extends Socket {
       }
     }
     boolean isRefused = false;
-    IOException failure = new SocketException(host + " has no address");
+    SocketException unreachable = null;
     for (InetAddress target : InetAddress.getAllByName(host)) {
       renewChannel();
       try {
@@ -73,14 +74,30 @@ public final class ProbeSocket extends Socket {
         return channel.connect(new InetSocketAddress(target, port));
       } catch (ConnectException refused) {
         isRefused = true;
-      } catch (SocketException | UnsupportedAddressTypeException noRoute) {
-        failure = noRoute instanceof IOException checked ? checked : new IOException(noRoute);
+      } catch (UnsupportedAddressTypeException _) {
+        // This JVM has no IPv6.
+      } catch (SocketException noRoute) {
+        if (hasKindOf(target)) {
+          unreachable = noRoute;
+        }
       }
     }
-    if (isRefused) {
-      return false;
+    if (unreachable != null || !isRefused) {
+      throw unreachable == null ? new SocketException("no route to " + host) : unreachable;
     }
-    throw failure;
+    return false;
+  }
+
+  /** Returns whether this machine has an address from which the target could be called. */
+  private static boolean hasKindOf(InetAddress target) throws SocketException {
+    return NetworkInterface.networkInterfaces()
+        .flatMap(NetworkInterface::inetAddresses)
+        .filter(own -> own.getClass().equals(target.getClass()))
+        .anyMatch(
+            own ->
+                target.isLoopbackAddress()
+                    || target.isLinkLocalAddress()
+                    || !(own.isLoopbackAddress() || own.isLinkLocalAddress()));
   }
 
   /** A channel whose attempt to connect has failed is closed. */
