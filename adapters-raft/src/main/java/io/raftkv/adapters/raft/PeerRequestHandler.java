@@ -20,6 +20,7 @@ import io.raftkv.adapters.raft.read.LeaseRenewalForwarder;
 import io.raftkv.adapters.raft.read.ValueExchange;
 import io.raftkv.adapters.raft.replica.Replica;
 import io.raftkv.adapters.raft.rpc.PeerHandler;
+import io.raftkv.adapters.raft.rpc.PeerLoss;
 import io.raftkv.adapters.raft.rpc.TimelineCheck.Caller;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
@@ -91,8 +92,8 @@ final class PeerRequestHandler implements PeerHandler {
   }
 
   @Override
-  public void peerLost(String address) {
-    election.peerLost(address);
+  public void peerLost(String address, PeerLoss sign) {
+    election.peerLost(address, sign);
   }
 
   @Override
@@ -103,7 +104,7 @@ final class PeerRequestHandler implements PeerHandler {
   @Override
   public CompletableFuture<PeerMessage> handle(PeerMessage request, Caller caller) {
     return switch (request) {
-      case PeerMessage.Report(PeerStatus report) -> completed(gossip.handleReport(report, caller));
+      case PeerMessage.Report(PeerStatus report) -> completed(handleReport(report, caller));
       case PeerMessage.Prepare join ->
           inBackground(() -> new PeerMessage.Prepared(joinHandler.prepare(join, caller)));
       case PeerMessage.ShardCall _ when caller.isForeign() ->
@@ -111,6 +112,13 @@ final class PeerRequestHandler implements PeerHandler {
       default ->
           caller.isForeign() ? completed(new PeerMessage.NotLeader()) : handleOfMember(request);
     };
+  }
+
+  private PeerMessage handleReport(PeerStatus report, Caller caller) {
+    if (report.lacksLog() && !caller.isForeign() && isOurCluster(report.clusterId())) {
+      election.peerLost(report.address(), PeerLoss.ENDED);
+    }
+    return gossip.handleReport(report, caller);
   }
 
   private CompletableFuture<PeerMessage> handleOfMember(PeerMessage request) {
@@ -189,8 +197,8 @@ final class PeerRequestHandler implements PeerHandler {
     return future;
   }
 
-  private boolean isOurCluster(UUID clusterId) {
-    return clusterId.equals(identity.clusterId());
+  private boolean isOurCluster(@Nullable UUID clusterId) {
+    return clusterId != null && clusterId.equals(identity.clusterId());
   }
 
   private long term(UUID clusterId) {

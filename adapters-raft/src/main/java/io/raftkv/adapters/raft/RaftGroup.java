@@ -28,6 +28,7 @@ import io.raftkv.adapters.raft.membership.MembershipClient;
 import io.raftkv.adapters.raft.membership.PreferenceHandover;
 import io.raftkv.adapters.raft.membership.RaftClusterAdmin;
 import io.raftkv.adapters.raft.membership.RegisteredNodes;
+import io.raftkv.adapters.raft.membership.StalledSyncHandover;
 import io.raftkv.adapters.raft.message.PeerMessage.ChangeKind;
 import io.raftkv.adapters.raft.network.PeerNetwork;
 import io.raftkv.adapters.raft.options.NetworkOptions;
@@ -376,7 +377,12 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   @Override
   public LogStart start(ReplicatedState state) throws IOException {
     router.neverHoldBack(state::formatInUse);
-    events.onNewLeader(() -> threads.after(EARLY_PERIOD, this::abandonForwards));
+    events.onNewLeader(this::abandonForwardsSoon);
+    serving.onStop(() -> threads.work(gossip::pollAll)); // followers need not wait for a timeout
+    current.onDiskUse(
+        new StalledSyncHandover(
+                current, reports, threads, options.heartbeatTimeout(), changes::yieldLeadership)
+            ::writing);
     ReplicaPorts ports =
         new ReplicaPorts(
             state, snapshots, codec, options.cipher(), applied, limit, this::keepLost, events);
@@ -473,6 +479,11 @@ public final class RaftGroup implements ReplicatedLog, Replication {
       replica.closeSegment();
     }
     return snapshot();
+  }
+
+  private void abandonForwardsSoon() {
+    threads.after(EARLY_PERIOD, this::abandonForwards);
+    threads.after(OpenForwards.GRACE.dividedBy(2), this::abandonForwards);
   }
 
   /** The reports of an idle shard are rare, but a shard with writes under way is not idle. */

@@ -1,6 +1,7 @@
 package io.raftkv.adapters.raft.gossip;
 
 import io.raftkv.adapters.raft.message.PeerStatus;
+import io.raftkv.application.api.admin.NodeCondition;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,6 +16,9 @@ public final class PeerStatusTable {
 
   /** The time from the first to the fifth report of a node. */
   private static final Duration STEADY = Duration.ofSeconds(4);
+
+  /** The reported delay of writes from which a node is not worth waiting for. */
+  private static final Duration SICK_DELAY = Duration.ofMillis(500);
 
   private final ConcurrentMap<String, Received> received = new ConcurrentHashMap<>();
   private final InboundReachability reachability = new InboundReachability();
@@ -77,10 +81,12 @@ public final class PeerStatusTable {
   /** Returns whether the node has missed a report, or says that it is slow or its disk hangs. */
   public boolean isSick(String nodeId) {
     Received last = received.get(nodeId);
+    NodeCondition condition = last == null ? null : last.report().condition();
     return last == null
         || nanoTime.getAsLong() - last.atNanos() > RECENT.toNanos() / 2
         || last.report().unavailableReason().equals(LocalStatus.DISK_STALLED)
-        || PeerStatus.isSlow(last.report().condition());
+        || (condition != null && condition.delayMillis() >= SICK_DELAY.toMillis())
+        || PeerStatus.isSlow(condition);
   }
 
   /** Returns the last report of each node, however old. */

@@ -24,6 +24,7 @@ public final class CurrentReplica {
 
   private volatile boolean usingDisk;
   private volatile long diskUseStartNanos;
+  private volatile Runnable onDiskUse = () -> {};
 
   public void set(@Nullable Replica open) {
     replica = open;
@@ -88,10 +89,23 @@ public final class CurrentReplica {
   public void usingDisk(boolean now) {
     diskUseStartNanos = System.nanoTime();
     usingDisk = now;
+    if (now) {
+      onDiskUse.run();
+    }
+  }
+
+  /** Sets what runs on the log's thread when that begins to use the disk. It must not block. */
+  public void onDiskUse(Runnable action) {
+    onDiskUse = action;
+  }
+
+  /** Returns how long the log's present use of the disk has taken; negative if there is none. */
+  public long diskUseNanos() {
+    return usingDisk ? System.nanoTime() - diskUseStartNanos : -1;
   }
 
   /** Returns whether the log waits for its disk, so that its end may not be up to date. */
   public boolean isLogBusy() {
-    return usingDisk && System.nanoTime() - diskUseStartNanos > DISK_USE_MAX_NANOS;
+    return diskUseNanos() > DISK_USE_MAX_NANOS;
   }
 }

@@ -15,6 +15,7 @@ public final class ServingState {
   private volatile boolean installing;
   private volatile boolean diskStalled;
   private volatile boolean closed;
+  private volatile Runnable onStop = () -> {};
 
   /**
    * The reason why the node does not serve. It stays until somebody removes the cause.
@@ -26,6 +27,11 @@ public final class ServingState {
   /** Creates the state of the group with this name, which is empty for the first group. */
   public ServingState(String group) {
     this.group = group;
+  }
+
+  /** Sets what runs when the node is taken out of service. It must not block. */
+  public void onStop(Runnable action) {
+    onStop = action;
   }
 
   /** Takes the node out of service. If it already is, the first reason stays. */
@@ -51,6 +57,7 @@ public final class ServingState {
     boolean isWorse = known != null && known.refusal() == Refusal.LOG_STALLED && reason.restart();
     if ((known == null || isWorse) && !closed) { // a stop interrupts threads that use the disk
       unavailableReason = reason;
+      onStop.run();
       if (group.isEmpty()) {
         LOG.error("this node stops serving ({}): {}", code(reason.refusal()), reason.reason());
       } else if (reason.refusal() == Refusal.REMOVED) {

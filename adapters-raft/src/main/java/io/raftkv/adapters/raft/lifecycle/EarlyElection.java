@@ -3,15 +3,16 @@ package io.raftkv.adapters.raft.lifecycle;
 import io.raftkv.adapters.raft.group.CurrentReplica;
 import io.raftkv.adapters.raft.group.RaftThreads;
 import io.raftkv.adapters.raft.replica.Replica;
+import io.raftkv.adapters.raft.rpc.PeerLoss;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Replaces a leader whose process has ended, without waiting for the election timeout. The
- * followers stand one after the other, so that they do not split the vote. If only a minority has
- * lost the leader, the pre-vote fails and the leader stays. Thread-safe.
+ * Replaces a leader whose process, replica or machine is gone, without waiting for the election
+ * timeout. The followers stand one after the other, so that they do not split the vote. If only a
+ * minority has lost the leader, the pre-vote fails and the leader stays. Thread-safe.
  */
 public final class EarlyElection {
   /** The time in which the other followers notice the loss too. */
@@ -19,6 +20,9 @@ public final class EarlyElection {
 
   /** The time for a follower's first election. It doubles each round, since a disk may be slow. */
   private static final Duration FIRST_TURN = Duration.ofMillis(150);
+
+  /** The part of the timeout for which a silent leader must not have called this node either. */
+  private static final int SILENT_PART = 3;
 
   private final String group;
   private final String nodeId;
@@ -48,13 +52,17 @@ public final class EarlyElection {
   }
 
   /**
-   * Notes that this address accepts no connections. A message that was still under way may make the
-   * node follow that leader again, so the caller repeats this for a while.
+   * Notes that the node at this address seems to be lost. A message that was still under way may
+   * make this node follow an ended leader again, so the caller repeats that sign for a while.
    */
-  public void peerLost(String address) {
+  public void peerLost(String address, PeerLoss sign) {
     Replica replica = current.get();
     String leader = replica == null ? null : replica.leaderId();
-    if (replica != null && leader != null && address.equals(replica.members().address(leader))) {
+    if (replica != null
+        && leader != null
+        && address.equals(replica.members().address(leader))
+        && (sign == PeerLoss.ENDED
+            || replica.contactMillis() >= timeout.toMillis() / SILENT_PART)) {
       threads.afterAtDisk(Duration.ZERO, () -> begin(replica, leader));
     }
   }

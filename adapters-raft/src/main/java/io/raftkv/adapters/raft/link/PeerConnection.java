@@ -55,6 +55,12 @@ public final class PeerConnection implements AutoCloseable {
   private static final long LOSS_PAUSE_MILLIS_MIN = 15;
   private static final long LOSS_PAUSE_MILLIS_MAX = 2_000;
 
+  /** The checks of {@link PeerThreads} without a response after which the machine is probed. */
+  private static final int SILENT_TICKS = 2;
+
+  /** The time in which a machine must accept a connection. It does even if the process pauses. */
+  private static final int PROBE_MILLIS = 450;
+
   private final String address;
   private final String host;
   private final int port;
@@ -70,6 +76,7 @@ public final class PeerConnection implements AutoCloseable {
   private volatile @Nullable Connection connection;
   private volatile @Nullable InetAddress reached;
   private volatile @Nullable Runnable onLoss;
+  private volatile @Nullable Runnable onSilence;
   private volatile Supplier<Payload> introduction = () -> Payload.NONE;
   private volatile PeerObserver observer = PeerObserver.NONE;
   private volatile boolean closed; // written under the lock of this
@@ -154,6 +161,14 @@ public final class PeerConnection implements AutoCloseable {
     onLoss = action;
   }
 
+  /**
+   * Sets what runs when a request gets no response, and the other node's machine does not answer an
+   * attempt to connect either. It runs once for each such silence.
+   */
+  public void onSilence(Runnable action) {
+    onSilence = action;
+  }
+
   /** Sets what supplies this node's introduction. Each new one is sent before the next request. */
   public void introduce(Supplier<Payload> latest) {
     introduction = latest;
@@ -184,6 +199,17 @@ public final class PeerConnection implements AutoCloseable {
     }
     if (pauseMillis <= LOSS_PAUSE_MILLIS_MAX) {
       threads.startAfter(pauseMillis, () -> checkLoss(action, 2 * pauseMillis));
+    }
+  }
+
+  private void checkSilence(InetAddress target, Runnable action) {
+    try (SocketChannel probe = SocketChannel.open()) {
+      bindSource(probe, target);
+      probe.socket().connect(new InetSocketAddress(target, port), PROBE_MILLIS);
+    } catch (SocketTimeoutException silent) {
+      action.run();
+    } catch (IOException e) {
+      LOG.debug("the machine of {} answers with an error", address, e);
     }
   }
 
@@ -412,6 +438,8 @@ public final class PeerConnection implements AutoCloseable {
     private volatile @Nullable NonBlockingSocket socket;
     private volatile @Nullable IOException end;
     private volatile Payload introduced = Payload.NONE; // written under the lock of this
+    private volatile boolean hasReceived; // since the last check
+    private int silentTicks; // confined to the thread that checks
 
     boolean isEnded() {
       return end != null;
@@ -511,6 +539,7 @@ public final class PeerConnection implements AutoCloseable {
 
     @Override
     public void receive(Frame frame) {
+      hasReceived = true;
       PendingRequest request = open.remove(frame.id());
       if (request == null) {
         return; // too late
@@ -527,6 +556,7 @@ public final class PeerConnection implements AutoCloseable {
 
     @Override
     public void stillReceiving() {
+      hasReceived = true;
       progressReports.incrementAndGet();
     }
 
@@ -549,11 +579,25 @@ public final class PeerConnection implements AutoCloseable {
       if (reading != null) {
         reading.relieve(threads);
       }
+      probeIfSilent();
       long now = System.nanoTime();
       open.values().stream()
           .filter(request -> request.until() != Long.MAX_VALUE && request.until() - now < 0)
           .toList()
           .forEach(request -> fail(request, new IOException("timed out")));
+    }
+
+    private void probeIfSilent() {
+      if (hasReceived) {
+        hasReceived = false;
+        silentTicks = 0;
+      } else if (socket != null && !open.isEmpty() && ++silentTicks == SILENT_TICKS) {
+        Runnable action = onSilence;
+        InetAddress target = reached;
+        if (action != null && target != null) {
+          threads.start(() -> checkSilence(target, action));
+        }
+      }
     }
 
     void close() {

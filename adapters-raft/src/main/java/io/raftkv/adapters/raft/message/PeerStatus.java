@@ -2,10 +2,12 @@ package io.raftkv.adapters.raft.message;
 
 import io.raftkv.adapters.raft.member.Incarnation;
 import io.raftkv.adapters.raft.member.Release;
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.clock.StoreClock;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +69,12 @@ public record PeerStatus(
   public static boolean isSlow(@Nullable NodeCondition condition) {
     return condition != null
         && condition.alarms().stream().anyMatch(alarm -> alarm.code().equals("node_slow"));
+  }
+
+  /** Returns whether the node takes no part in Raft because it cannot write its log. */
+  public boolean lacksLog() {
+    return Stream.of(Refusal.DISK_FULL, Refusal.LOG_STALLED, Refusal.LOG_FAILED)
+        .anyMatch(refusal -> refusal.name().equalsIgnoreCase(unavailableReason));
   }
 
   /** The hash of the state after an entry. */

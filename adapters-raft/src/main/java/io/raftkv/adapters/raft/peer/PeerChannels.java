@@ -6,13 +6,14 @@ import io.raftkv.adapters.raft.options.PeerObserver;
 import io.raftkv.adapters.raft.peer.legacy.LegacyGrpcChannels;
 import io.raftkv.adapters.raft.rpc.FramedChannel;
 import io.raftkv.adapters.raft.rpc.PeerChannel;
+import io.raftkv.adapters.raft.rpc.PeerLoss;
 import io.raftkv.adapters.raft.rpc.PeerSecurity;
 import io.raftkv.adapters.raft.rpc.TimelineCheck;
 import io.raftkv.application.budget.SharedLimit;
 import io.raftkv.application.syntax.PeerSocket;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +31,7 @@ public final class PeerChannels implements AutoCloseable {
   private final PeerThreads threads;
   private final TimelineCheck timelines;
   private final LegacyGrpcChannels grpc;
-  private final Consumer<String> lost;
+  private final BiConsumer<String, PeerLoss> lost;
   private volatile Function<String, PeerObserver> observers = _ -> PeerObserver.NONE;
 
   private record Opened(PeerConnection connection, PeerChannel channel) {}
@@ -40,14 +41,14 @@ public final class PeerChannels implements AutoCloseable {
    *
    * @param security the TLS settings; null for unencrypted connections
    * @param threads the threads of the connections; not closed with them
-   * @param lost gets the address of each node that seems to have ended
+   * @param lost gets the address of each node that seems to be lost
    */
   public PeerChannels(
       @Nullable PeerSecurity security,
       PeerThreads threads,
       TimelineCheck timelines,
       long unsentBytes,
-      Consumer<String> lost) {
+      BiConsumer<String, PeerLoss> lost) {
     unsent = new SharedLimit(unsentBytes);
     this.timelines = timelines;
     this.lost = lost;
@@ -79,7 +80,8 @@ public final class PeerChannels implements AutoCloseable {
   private Opened open(String address) {
     PeerConnection connection = new PeerConnection(address, security, threads, unsent.newShare());
     connection.introduce(timelines::introduction);
-    connection.onLoss(() -> lost.accept(address));
+    connection.onLoss(() -> lost.accept(address, PeerLoss.ENDED));
+    connection.onSilence(() -> lost.accept(address, PeerLoss.SILENT));
     PeerChannel frames = new FramedChannel(connection);
     boolean maySpeakGrpc = PeerSocket.pathOf(address) == null;
     return new Opened(connection, maySpeakGrpc ? grpc.withFallback(frames, address) : frames);

@@ -9,6 +9,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
@@ -333,6 +334,12 @@ public final class Replica implements Closeable {
   public Map<String, Long> followerIndexes() {
     RaftServer.Division open = division;
     return open == null ? Map.of() : Followers.matchIndexes(open);
+  }
+
+  /** Returns the followers that wait for this leader's disk; empty if not the leader. */
+  public List<String> followersAhead() {
+    RaftServer.Division open = division;
+    return open == null ? List.of() : Followers.aheadOfLeader(open);
   }
 
   /**

@@ -105,9 +105,9 @@ public final class PeerGroups implements GroupsService.Groups {
     return replicas.get(cluster);
   }
 
-  /** Tells all groups that the node at the address seems to have ended. */
-  public void peerLost(String address) {
-    handlers.values().forEach(handler -> handler.peerLost(address));
+  /** Tells all groups that the node at the address seems to be lost. */
+  public void peerLost(String address, PeerLoss sign) {
+    handlers.values().forEach(handler -> handler.peerLost(address, sign));
   }
 
   public @Nullable PeerHandler handler(String name) {

@@ -37,6 +37,6 @@ public interface PeerHandler {
   /** Returns why a candidate whose log ends there gets no vote of this node; null if it may. */
   @Nullable String objectionToVote(LogPosition end);
 
-  /** Notes that the node at the address seems to have ended; must not block. */
-  default void peerLost(String address) {}
+  /** Notes that the node at the address seems to be lost; must not block. */
+  default void peerLost(String address, PeerLoss sign) {}
 }

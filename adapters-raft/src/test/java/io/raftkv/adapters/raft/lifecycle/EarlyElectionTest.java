@@ -14,6 +14,7 @@ import io.raftkv.adapters.raft.group.CurrentReplica;
 import io.raftkv.adapters.raft.group.RaftThreads;
 import io.raftkv.adapters.raft.replica.Members;
 import io.raftkv.adapters.raft.replica.Replica;
+import io.raftkv.adapters.raft.rpc.PeerLoss;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashSet;
@@ -46,7 +47,7 @@ final class EarlyElectionTest {
 
   private void loseLeader(EarlyElection election) {
     when(replica.leaderId()).thenReturn("c");
-    election.peerLost("c:1");
+    election.peerLost("c:1", PeerLoss.ENDED);
     when(replica.leaderId()).thenReturn(null);
   }
 
@@ -84,9 +85,21 @@ final class EarlyElectionTest {
   }
 
   @Test
+  void aSilentLeaderStaysWhileItsOwnCallsArrive() {
+    EarlyElection election = follower();
+    when(replica.leaderId()).thenReturn("c");
+    when(replica.contactMillis()).thenReturn(3_000L, 3_400L);
+
+    election.peerLost("c:1", PeerLoss.SILENT);
+    assertEquals(0, tasks.size());
+    election.peerLost("c:1", PeerLoss.SILENT);
+    assertEquals(1, tasks.size());
+  }
+
+  @Test
   void theLossOfAFollowerStartsNothing() {
     when(replica.leaderId()).thenReturn("c");
-    follower().peerLost("b:1");
+    follower().peerLost("b:1", PeerLoss.ENDED);
     assertEquals(0, tasks.size());
   }
 

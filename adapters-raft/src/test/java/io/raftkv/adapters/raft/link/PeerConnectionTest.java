@@ -22,8 +22,11 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,8 +36,11 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class PeerConnectionTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -125,6 +131,70 @@ final class PeerConnectionTest {
 
       assertTrue(turnedAway.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
       assertEquals(1, lost.getCount());
+    }
+  }
+
+  /** The system answers for a paused process until its backlog is full, and then nobody does. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aNodeWithoutResponsesIsSilentOnlyIfItsMachineIs(boolean isMachineSilent) throws Exception {
+    CountDownLatch silent = new CountDownLatch(1);
+    List<Socket> sockets = new ArrayList<>();
+    try (ServerSocket paused = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        var caller =
+            new PeerConnection("127.0.0.1:" + paused.getLocalPort(), null, threads, unsent)) {
+      paused.setSoTimeout((int) TIMEOUT.toMillis());
+      caller.onSilence(silent::countDown);
+      var _ = caller.sendRequest(ECHO, Payload.NONE, TIMEOUT);
+      sockets.add(paused.accept());
+      for (int i = 0; isMachineSilent && i < 2; i++) {
+        sockets.add(new Socket(paused.getInetAddress(), paused.getLocalPort()));
+      }
+      ByteBuffer hello = ByteBuffer.allocate(Frame.HEAD_BYTES);
+      hello.putInt(Frame.HEAD_BYTES - Integer.BYTES).put(Frame.HELLO);
+      sockets.getFirst().getOutputStream().write(hello.array());
+
+      if (isMachineSilent) {
+        assertTrue(silent.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+      } else {
+        sockets.add(paused.accept());
+        assertEquals(-1, sockets.getLast().getInputStream().read()); // the probe has ended
+        assertEquals(1, silent.getCount());
+      }
+    } finally {
+      for (Socket socket : sockets) {
+        socket.close();
+      }
+    }
+  }
+
+  /** TCP has no route to a multicast address. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRefusalAtOneAddressSaysNothingAboutAnUnreachableOne(boolean isRefusalFirst)
+      throws IOException {
+    InetAddress refusing = InetAddress.ofLiteral("127.0.0.2");
+    InetAddress unreachable = InetAddress.ofLiteral("224.0.0.1");
+    NetworkInterface card = mock();
+    InetAddress own = InetAddress.ofLiteral("192.0.2.1");
+    when(card.inetAddresses()).thenAnswer(_ -> Stream.of(own));
+    try (var names = mockStatic(InetAddress.class, CALLS_REAL_METHODS);
+        var cards = mockStatic(NetworkInterface.class);
+        var probe = new ProbeSocket("n2.test:" + port.number(), TIMEOUT);
+        var withoutNetwork = new ProbeSocket("n2.test:" + port.number(), TIMEOUT)) {
+      names
+          .when(() -> InetAddress.getAllByName(startsWith("n2")))
+          .thenReturn(
+              isRefusalFirst
+                  ? new InetAddress[] {refusing, unreachable}
+                  : new InetAddress[] {unreachable, refusing});
+      cards
+          .when(NetworkInterface::networkInterfaces)
+          .thenReturn(Stream.of(card))
+          .thenReturn(Stream.of());
+
+      assertThrows(SocketException.class, () -> probe.open(null));
+      assertFalse(withoutNetwork.open(null));
     }
   }
 

@@ -67,7 +67,7 @@ public final class PeerPair implements AutoCloseable {
 
   public PeerChannels connections(@Nullable PeerSecurity security) {
     PeerChannels connections =
-        new PeerChannels(security, threads, new TimelineCheck(), 64 << 20, _ -> {});
+        new PeerChannels(security, threads, new TimelineCheck(), 64 << 20, (_, _) -> {});
     opened.add(connections::close);
     return connections;
   }

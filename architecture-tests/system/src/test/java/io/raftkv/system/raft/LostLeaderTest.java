@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.adapters.raft.rpc.PeerLoss;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.port.log.AppendReply;
@@ -76,7 +77,7 @@ final class LostLeaderTest {
       TestNodes.await(
           "the loss of the leader",
           () -> {
-            nodes.get(follower).network().groups().peerLost(nodes.address(leader));
+            nodes.get(follower).network().groups().peerLost(nodes.address(leader), PeerLoss.ENDED);
             return view.leadership().leaderId() == null;
           });
       TestNodes.await("the next heartbeat", () -> view.leadership().leaderId() != null);

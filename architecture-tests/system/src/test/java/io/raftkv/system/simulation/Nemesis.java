@@ -1,5 +1,6 @@
 package io.raftkv.system.simulation;
 
+import io.raftkv.adapters.raft.rpc.PeerLoss;
 import io.raftkv.system.harness.Await;
 import java.io.IOException;
 import java.time.Duration;
@@ -84,7 +85,7 @@ final class Nemesis {
     for (SimulatedNode other : othersThan(victim)) {
       SimulatedNode.Running running = other.running();
       if (running != null) {
-        running.network().groups().peerLost(address);
+        running.network().groups().peerLost(address, PeerLoss.ENDED);
       }
     }
   }

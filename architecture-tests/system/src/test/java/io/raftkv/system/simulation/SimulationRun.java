@@ -128,6 +128,8 @@ final class SimulationRun implements AutoCloseable {
     keepDown(0);
     if (awaitsHandover) {
       awaitHandover();
+    } else if (voters.size() >= 3) {
+      hangLeadersDisk();
     }
     await("all nodes have all writes", this::isSettled);
     running().forEach(node -> readAllValues(node.state()));
@@ -158,6 +160,24 @@ final class SimulationRun implements AutoCloseable {
     await(preferring + " leads, as it prefers", HANDOVER_DEADLINE, preferring::leads);
     trace.count(Event.PREFERRING_NODE_LED);
     writers.stop();
+  }
+
+  /** The leader's heartbeats go on, so no timeout replaces it. */
+  private void hangLeadersDisk() {
+    await("all nodes have all writes", this::isSettled);
+    for (SimulatedNode leader : nodes.stream().filter(SimulatedNode::leads).toList()) {
+      trace.add("the disk of " + leader + " hangs");
+      leader.disk().syncs().begin(DEADLINE.multipliedBy(3));
+      writers.start(2, Duration.ofMillis(200));
+      await(
+          "another node leads",
+          () -> nodes.stream().anyMatch(node -> !node.equals(leader) && node.leads()));
+      int committed = history.committedEntries();
+      await("writes succeed again", () -> history.committedEntries() > committed + 10);
+      trace.count(Event.LEADER_WITH_HUNG_DISK_REPLACED);
+      leader.disk().syncs().end();
+      writers.stop();
+    }
   }
 
   /** Equal hashes prove nothing about value files, since a start reads none of them. */

@@ -1,6 +1,7 @@
 package org.apache.ratis.server.impl;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -78,6 +79,20 @@ public final class Followers {
         .map(LogAppender::getFollower)
         .forEach(follower -> indexes.put(follower.getId().toString(), follower.getMatchIndex()));
     return indexes;
+  }
+
+  /**
+   * Returns the followers that have confirmed all entries that they were sent, and more than the
+   * leader's own disk has. Takes no lock.
+   */
+  public static List<String> aheadOfLeader(RaftServer.Division division) {
+    long flushed = division.getRaftLog().getFlushIndex();
+    return appenders(division)
+        .map(LogAppender::getFollower)
+        .filter(follower -> follower.getMatchIndex() > flushed)
+        .filter(follower -> follower.getMatchIndex() + 1 == follower.getNextIndex())
+        .map(follower -> follower.getId().toString())
+        .toList();
   }
 
   /** Makes the leader of the appender step down soon. Does not block. */
