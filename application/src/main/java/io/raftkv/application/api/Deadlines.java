@@ -25,6 +25,11 @@ public final class Deadlines {
     this.clusterClock = clusterClock;
   }
 
+  /** Returns the store's time, in milliseconds since the epoch. */
+  public long nowMillis() {
+    return clusterClock.millis();
+  }
+
   /**
    * Returns the deadline of a time to live that begins now, in milliseconds since the epoch.
    *

@@ -5,14 +5,14 @@ const DAY_MILLIS = UNIT_MILLIS.d;
 const TERM = /(\d+(?:\.\d*)?|\.\d+)(ms|[smhdw])/g;
 const TIME = /^(?:(\d{4}-\d\d-\d\d)[ T])?(\d?\d)(:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|UTC|GMT|[+-]\d\d(?::?\d\d)?)?$/i;
 
-/** Returns the query parameter of a diff for the user's text. A time of day means today. */
-export function pastOf(text) {
+/** Returns the query parameter of a diff for the user's text. A time of day means the day of now. */
+export function pastOf(text, now) {
   if (/^(etcd:)?\d+$/.test(text)) {
     return { revision: text };
   }
   const ago = text !== '' && text.replace(TERM, '') === '';
   const time = TIME.exec(text.replace(/^\d{4}-\d\d-\d\d$/, '$& 0:00'));
-  const millis = ago ? Date.now() - durationMillis(text) : time && millisOf(time);
+  const millis = ago ? now - durationMillis(text) : time && millisOf(time, now);
   if (!(millis > 0)) {
     throw new Error('This is no duration, time or revision.');
   }
@@ -39,7 +39,8 @@ export function zonedTime(text) {
   return new Date(text).toLocaleString(undefined, { timeZoneName: 'shortOffset' });
 }
 
-function millisOf([, day = dayOf(Date.now() + offsetAt(Date.now())), hour, rest, zone]) {
+function millisOf([, date, hour, rest, zone], now) {
+  const day = date ?? dayOf(now + offsetAt(now));
   const local = `${day}T${hour.padStart(2, '0')}${rest}`;
   const asUtc = Date.parse(`${local}Z`);
   if (Number.isNaN(asUtc) || dayOf(Date.parse(day)) !== day) { // Date.parse takes 30 February for March

@@ -65,7 +65,8 @@ export function undoPage(main, parameters, signal) {
     go.disabled = true;
     refill(result, el('p', {}, 'Comparing…'));
     try {
-      const query = { prefix: fromField(given.prefix), keep_created: given.keep, ...pastOf(given.since.trim()) };
+      const past = pastOf(given.since.trim(), Date.parse((await json('GET', 'time')).time));
+      const query = { prefix: fromField(given.prefix), keep_created: given.keep, ...past };
       showPlan(view, await compare(query, wanted));
     } catch (fault) {
       if (wanted.aborted) {

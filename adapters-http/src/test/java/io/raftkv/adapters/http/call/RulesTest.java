@@ -52,6 +52,7 @@ final class RulesTest extends LockedTestCase {
       READ   GET /diff
       READ   GET /revert
       WRITE  POST /revert
+      READ   GET /time
       WRITE  POST /copy
       WRITE  POST /rename
       READ   GET /leases

@@ -191,6 +191,7 @@ final class OpenApiTest extends LockedTestCase {
           "/keys/{key}/ttl",
           "/keys/{key}/version",
           "/changes",
+          "/time",
           "/usage",
           "/locks",
           "/leases",

@@ -43,8 +43,9 @@ import java.util.UUID;
 import java.util.function.LongSupplier;
 
 /**
- * The routes {@code /history}, {@code /diff} and {@code /revert}. A revert takes the changes of a
- * diff with their old values. So it needs no history, which its own writes might push out.
+ * The routes {@code /history}, {@code /diff}, {@code /revert} and {@code /time}. A revert takes the
+ * changes of a diff with their old values. So it needs no history, which its own writes might push
+ * out.
  */
 public final class UndoRoutes {
   private static final int EVENTS_MAX = 1_000;
@@ -101,7 +102,15 @@ public final class UndoRoutes {
                     Methods.POST,
                     Rule.WRITE_KEYS,
                     "undo the changes of a diff",
-                    UndoRoutes::revert));
+                    UndoRoutes::revert))
+        .add(
+            Route.at("/time")
+                .on(Methods.GET, Rule.READ_KEYS, "get the store's time", UndoRoutes::time));
+  }
+
+  private static void time(HttpCall call) {
+    Instant now = Instant.ofEpochMilli(call.store().deadlines().nowMillis());
+    call.json(200, json -> json.writeStringField("time", now.toString()));
   }
 
   private static void history(HttpCall call) {

@@ -39,6 +39,13 @@ final class UndoRoutesTest extends HttpTestCase {
   }
 
   @Test
+  void tellsTheStoresTime() throws IOException {
+    long millis = server.millis.addAndGet(86_400_000);
+
+    assertEquals(Instant.ofEpochMilli(millis).toString(), json(get("/time")).get("time").asText());
+  }
+
+  @Test
   void readsAndListsAtATime() throws IOException {
     String empty = tick();
     put("/keys/a/1", "old");

@@ -3,8 +3,10 @@ package io.raftkv.client.cli.io;
 import io.raftkv.time.LocalZone;
 import io.raftkv.time.TimeText;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,17 +19,25 @@ public record Moment(@Nullable Instant time, long revision) {
   public static final String TIMES = TimeText.FORMS;
 
   private static final LocalZone ZONE = LocalZone.current();
+  private static final Pattern HAS_DATE = Pattern.compile("\\+?\\d{4,9}-");
 
-  /** Parses an option's time or revision, by this machine's clock and time zone. */
-  public static Moment parse(String option, String text) {
+  /**
+   * Parses an option's time or revision, in this machine's time zone.
+   *
+   * @param clock is asked only for a valid text whose meaning depends on the present time
+   */
+  public static Moment parse(String option, String text, InstantSource clock) {
     return text.matches("[1-9][0-9]{0,17}") || text.startsWith(Revisions.ETCD)
         ? new Moment(null, Revisions.parse(option, text))
-        : new Moment(parseTime(option, text), 0);
+        : new Moment(parseTime(option, text, clock), 0);
   }
 
   /** Works as {@link #parse}, but refuses a revision. */
-  public static Instant parseTime(String option, String text) {
-    return parseTime(option, text, Instant.now(), ZONE);
+  public static Instant parseTime(String option, String text, InstantSource clock) {
+    Instant byThisMachine = parseTime(option, text, Instant.now(), ZONE);
+    return HAS_DATE.matcher(text).lookingAt()
+        ? byThisMachine
+        : parseTime(option, text, clock.instant(), ZONE);
   }
 
   static Instant parseTime(String option, String text, Instant now, LocalZone zone) {

@@ -40,6 +40,11 @@ public final class HttpKeys implements KvTransport {
   }
 
   @Override
+  public Instant now() {
+    return server.call("GET", "/time", NOTHING).storeTime();
+  }
+
+  @Override
   public void readAt(Instant time) {
     at = time;
   }

@@ -5,6 +5,8 @@ import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.io.PlainJson;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpResponse;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.Set;
 
 /** An HTTP response of any status, with its whole body. */
@@ -98,6 +100,16 @@ public record HttpReply(int status, HttpHeaders headers, Body body) {
 
     byte[] bytes() {
       return bytes;
+    }
+  }
+
+  /** Reads the response to {@code GET /time}. An older server leaves it to this machine's clock. */
+  public Instant storeTime() {
+    String time = status() == 404 ? "" : orFail().json().path("time").asText();
+    try {
+      return time.isEmpty() ? Instant.now() : Instant.parse(time);
+    } catch (DateTimeParseException e) {
+      throw new CliException(CliException.REFUSED, "the server's response cannot be read");
     }
   }
 }

@@ -21,6 +21,11 @@ public interface KvTransport extends AutoCloseable {
    */
   record Found(ByteSequence value, long version, long revision) {}
 
+  /** Returns the store's time, or this machine's if the transport cannot ask for it. */
+  default Instant now() {
+    return Instant.now();
+  }
+
   /** Makes later gets and lists read the keys as they were at this time. */
   void readAt(Instant time);
 

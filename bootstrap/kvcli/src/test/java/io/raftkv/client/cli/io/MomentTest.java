@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.raftkv.time.LocalZone;
 import java.time.Instant;
 import java.time.ZonedDateTime;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,7 +32,7 @@ final class MomentTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "0", "-10m", "25:00", "yesterday", "1969-01-01T00:00:00Z"})
   void refuses(String text) {
-    assertThrows(CliException.class, () -> Moment.parse("--to", text));
+    assertThrows(CliException.class, () -> Moment.parse("--to", text, Assertions::fail));
   }
 
   @ParameterizedTest

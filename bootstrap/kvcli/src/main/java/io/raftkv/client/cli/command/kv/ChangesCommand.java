@@ -9,6 +9,7 @@ import io.raftkv.client.cli.io.TextTable;
 import io.raftkv.client.cli.transport.KeyEncoding;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -77,9 +78,10 @@ public final class ChangesCommand implements Runnable {
     if (keysMin < 1) {
       throw new CliException(CliException.USAGE, "--min-keys is a positive number");
     }
+    InstantSource clock = UndoCalls.clockOf(cli);
     String parameters =
-        (since == null ? "" : "&since=" + Moment.parseTime("--since", since))
-            + (until == null ? "" : "&until=" + Moment.parseTime("--until", until))
+        (since == null ? "" : "&since=" + Moment.parseTime("--since", since, clock))
+            + (until == null ? "" : "&until=" + Moment.parseTime("--until", until, clock))
             + (stale ? "&consistency=stale" : "")
             + "&min_keys="
             + keysMin

@@ -43,7 +43,7 @@ public final class DiffCommand implements Runnable {
 
   @Override
   public void run() {
-    Moment moment = Moment.parse("--since", since);
+    Moment moment = Moment.parse("--since", since, UndoCalls.clockOf(cli));
     if (moment.time() == null) {
       cli.hint(Revisions.bothCounts("--since", since));
     }

@@ -80,7 +80,7 @@ public final class GetCommand implements Runnable {
     List<String> missing = new ArrayList<>();
     try (KvTransport server = cli.keys(KeyEncoding.of(base64))) {
       if (at != null) {
-        server.readAt(Moment.parseTime("--at", at));
+        server.readAt(Moment.parseTime("--at", at, server::now));
       }
       for (String key : keys) {
         KvTransport.Found found = server.get(key, stale, revision);

@@ -100,7 +100,7 @@ public final class ListCommand implements Runnable {
     KvTransport.Listing found;
     try (KvTransport server = cli.keys(KeyEncoding.of(base64))) {
       if (at != null) {
-        server.readAt(Moment.parseTime("--at", at));
+        server.readAt(Moment.parseTime("--at", at, server::now));
       }
       found = server.list(begin, delimiter, limit, stale, values);
     }

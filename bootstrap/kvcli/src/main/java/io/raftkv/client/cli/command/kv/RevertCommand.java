@@ -105,16 +105,16 @@ public final class RevertCommand implements Runnable {
       throw new CliException(
           CliException.USAGE, "give --to, or --abandon without --dry-run; see kvcli revert --help");
     }
-    Moment moment = abandon ? null : Moment.parse("--to", to);
-    if (moment != null && moment.time() == null) {
-      cli.hint(Revisions.bothCounts("--to", to));
-    }
     if (prefix.isEmpty() && !all) {
       throw new CliException(
           CliException.USAGE, "an empty PREFIX reverts every key; add --all if you want that");
     }
     if (cli.isShell() && !yes && !dryRun) {
       throw new CliException(CliException.USAGE, "in the shell, give --dry-run or --yes");
+    }
+    Moment moment = abandon ? null : Moment.parse("--to", to, UndoCalls.clockOf(cli));
+    if (moment != null && moment.time() == null) {
+      cli.hint(Revisions.bothCounts("--to", to));
     }
     Counts counts = new Counts();
     try (UndoCalls server = new UndoCalls(cli, KeyEncoding.of(base64))) {

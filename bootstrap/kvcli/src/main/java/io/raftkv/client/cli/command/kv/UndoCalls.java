@@ -11,6 +11,7 @@ import io.raftkv.client.cli.transport.HttpReply;
 import io.raftkv.client.cli.transport.KeyEncoding;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.function.Consumer;
 
 /**
@@ -32,6 +33,15 @@ final class UndoCalls implements AutoCloseable {
     this.calls = new RetriedCalls(cli);
     this.out = cli.out();
     this.servers = cli.connection().servers();
+  }
+
+  /** Returns the store's time. This machine's clock may be wrong. */
+  static InstantSource clockOf(CliContext cli) {
+    return () -> {
+      try (UndoCalls server = new UndoCalls(cli, KeyEncoding.of(false))) {
+        return server.send("GET", "/time", new byte[0]).storeTime();
+      }
+    };
   }
 
   /** Returns the identity of the store and of the user's root in it. */

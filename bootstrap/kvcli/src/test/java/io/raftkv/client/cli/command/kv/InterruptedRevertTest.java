@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -57,6 +58,9 @@ final class InterruptedRevertTest {
   }
 
   private Reply respond(String request) {
+    if (request.startsWith("GET /time")) {
+      return Reply.ok("{\"time\":\"" + Instant.now() + "\"}");
+    }
     if (request.startsWith("GET /revert")) {
       return Reply.ok("{\"key_space\":\"" + keySpace + "\"}");
     }

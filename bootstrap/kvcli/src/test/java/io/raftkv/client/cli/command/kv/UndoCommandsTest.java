@@ -34,6 +34,26 @@ final class UndoCommandsTest {
   }
 
   @Test
+  void aDurationCountsBackFromTheStoresTime() throws IOException {
+    String time = "{\"time\":\"2001-02-03T04:15:00Z\"}";
+    for (String line :
+        List.of(
+            "revert p --dry-run --to",
+            "diff --since",
+            "changes --until",
+            "get a --at",
+            "list --at")) {
+      try (CannedServer server =
+          CannedServer.responding(
+              request -> CannedServer.Reply.ok(request.startsWith("GET /time") ? time : PAGE))) {
+        var _ = run(server, "", line + " 10m");
+
+        assertTrue(server.requests().getLast().contains("=2001-02-03T04:05:00Z"), line);
+      }
+    }
+  }
+
+  @Test
   void writesNothingWithoutConsent() throws IOException {
     try (CannedServer server = CannedServer.http("127.0.0.1", PAGE)) {
       assertEquals(
