@@ -297,6 +297,9 @@ public final class AccountService implements Accounts {
     if (invalid != null) {
       return CompletableFuture.completedFuture(invalid);
     }
+    if (wanted.timeToLive() != null && !authStore.knowsTime()) {
+      return CompletableFuture.completedFuture(new AccountReply.Unavailable<>(Refusal.RECOVERING));
+    }
     String text =
         wanted.text() == null ? ApiKeySecrets.fresh(environment.secureRandom()) : wanted.text();
     long now = clock.millis();

@@ -25,6 +25,7 @@ import io.raftkv.domain.command.Outcome;
 import java.time.InstantSource;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -42,6 +43,7 @@ public final class AuthStore {
   private final ReadGate readGate;
   private final Supplier<CompletableFuture<Boolean>> propagate;
   private final Auditor audit;
+  private final BooleanSupplier knowsTime;
 
   /**
    * Creates the store over the state that this node has applied.
@@ -50,6 +52,7 @@ public final class AuthStore {
    * @param propagate propagates this node's auth state to the groups of all shards, and returns
    *     whether they have it
    * @param clock the clock by which credentials expire
+   * @param knowsTime whether that clock has the store's time yet
    */
   public AuthStore(
       boolean always,
@@ -58,7 +61,9 @@ public final class AuthStore {
       ReadGate readGate,
       Supplier<CompletableFuture<Boolean>> propagate,
       AuditLog audit,
-      InstantSource clock) {
+      InstantSource clock,
+      BooleanSupplier knowsTime) {
+    this.knowsTime = knowsTime;
     this.always = always;
     this.applied = applied;
     this.callers = new CallerRevalidator(applied, clock);
@@ -135,6 +140,11 @@ public final class AuthStore {
             .submit(new Command.ChangeAccess(RoleService.enablingWithNewSecret(random)))
             .thenCompose(_ -> readGate.whenReadable(ReadConsistency.LINEARIZABLE))
         : readGate.whenCaughtUp();
+  }
+
+  /** Returns whether a credential can get its expiry. A node that starts may have a wrong clock. */
+  boolean knowsTime() {
+    return knowsTime.getAsBoolean();
   }
 
   Auditor audit() {

@@ -134,7 +134,7 @@ public final class SessionService implements Sessions {
     limiter.succeeded(name, origin);
     observer.attempt(Method.PASSWORD, Outcome.SUCCESS);
     authStore.audit().record(name, "password", origin, LOGIN, "", Verdict.ALLOWED, "");
-    return new AccountReply.Done<>(session(user, user.epoch(), isRenewable));
+    return session(user, user.epoch(), isRenewable);
   }
 
   /** Returns why the login failed, for the audit log only. */
@@ -151,7 +151,10 @@ public final class SessionService implements Sessions {
   }
 
   /** Issues a token that becomes invalid together with the other tokens of this epoch. */
-  private Session session(User user, long epoch, boolean isRenewable) {
+  private AccountReply<Session> session(User user, long epoch, boolean isRenewable) {
+    if (!authStore.knowsTime()) {
+      return new AccountReply.Unavailable<>(Refusal.RECOVERING);
+    }
     long issued = clock.millis() / 1000 * 1000;
     long expires = issued + Math.max(1, tokenLife.toSeconds()) * 1000;
     String token =
@@ -165,7 +168,7 @@ public final class SessionService implements Sessions {
                 issued,
                 expires,
                 isRenewable));
-    return new Session(token, expires, user);
+    return new AccountReply.Done<>(new Session(token, expires, user));
   }
 
   /**
@@ -186,7 +189,7 @@ public final class SessionService implements Sessions {
           User user = authStore.now().user(caller.principal().userId());
           return user == null
               ? new AccountReply.Denied<>(Denial.NO_USER)
-              : new AccountReply.Done<>(session(user, token.epoch(), false));
+              : session(user, token.epoch(), false);
         });
   }
 

@@ -46,7 +46,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -74,9 +73,8 @@ public final class Group {
   private final WatchHub watches;
   private final ValueEraser eraser;
   private volatile boolean isStarted;
-  private volatile BooleanSupplier knowsTime = () -> true;
-  private volatile LongConsumer logTimes = _ -> {};
-  private volatile BooleanSupplier givesDeadlines = () -> true;
+  private volatile @Nullable StoreClock storeClock; // null if the environment's clock is trusted
+  private volatile boolean isShard;
   private final CleanupTask cleanup;
   private volatile ReplicatedState state;
   private volatile HistoryReach historyReach = HistoryReach.UNKNOWN;
@@ -145,7 +143,7 @@ public final class Group {
         () ->
             !stateMachine.role().refusesWrites()
                 && this.replication.cluster().leads()
-                && knowsTime.getAsBoolean();
+                && knowsTime();
     ttlSweeper = new TtlSweeper(stateMachine, commit, this.replication.clock(), leads);
     historyCompactor =
         new HistoryCompactor(
@@ -209,37 +207,43 @@ public final class Group {
   }
 
   /**
-   * Lets the group heed the doubts of the clock in its environment. Call this before {@link
-   * #start}.
+   * Names the clock of the environment, so that the group deletes nothing by a time in doubt. Call
+   * this before {@link #start}.
    *
    * @param isFirst whether this is the group whose log the clock must not fall behind
    */
-  public void heed(StoreClock clock, boolean isFirst) {
-    knowsTime = clock::settle;
-    givesDeadlines = clock::givesDeadlines;
+  public void useClock(StoreClock clock, boolean isFirst) {
+    isShard = !isFirst;
+    storeClock = clock;
     historyCompactor.checkAges(clock::vouchesFor);
     store.interpretTimes(clock::otherMeanings);
     if (isFirst) {
       clock.startAfter(this::logMillis);
-    } else {
-      logTimes = clock::noteLog;
     }
   }
 
   private void noteTime() {
-    logTimes.accept(stateMachine.view().clockMillis());
+    StoreClock clock = storeClock;
+    if (clock != null && isShard) {
+      clock.noteLog(stateMachine.view().clockMillis());
+    }
+  }
+
+  /** Works as {@link StoreClock#settle}. */
+  public boolean knowsTime() {
+    StoreClock clock = storeClock;
+    return clock == null || clock.settle();
   }
 
   /** Returns the store's time; that of the log while the clock of a new process may be ahead. */
   public long reachedMillis() {
-    return knowsTime.getAsBoolean()
-        ? replication.clock().millis()
-        : stateMachine.view().clockMillis();
+    return knowsTime() ? replication.clock().millis() : stateMachine.view().clockMillis();
   }
 
   /** Works as {@link StoreClock#givesDeadlines}. */
   public boolean givesDeadlines() {
-    return givesDeadlines.getAsBoolean();
+    StoreClock clock = storeClock;
+    return clock == null || clock.givesDeadlines();
   }
 
   /** Returns the replicated time, once the state has all that was committed before the start. */
@@ -267,7 +271,7 @@ public final class Group {
       isStarted = true;
       noteTime(); // that of the snapshot
       var _ = readGate.whenCaughtUp(); // completes at once if there are no peers
-      if (readGate.hasCaughtUp() && knowsTime.getAsBoolean()) {
+      if (readGate.hasCaughtUp() && knowsTime()) {
         removeExpiredKeys();
       }
     }

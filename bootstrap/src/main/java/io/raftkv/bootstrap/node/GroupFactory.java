@@ -320,7 +320,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
   }
 
   private void prepare(Group group, boolean isFirst) {
-    group.heed(clock, isFirst);
+    group.useClock(clock, isFirst);
     group.store().limitResponseKeys(heap.responses().keys());
     group.observe(etcdMeters.entries(activity.entries(guard)));
     group.leaseExpirer().checkpointEvery(configuration.value(Settings.LEASE_CHECKPOINT_INTERVAL));

@@ -168,7 +168,8 @@ final class AccessModule {
         first.readGate(),
         new AuthStatePropagator(shards)::propagateToAll,
         audit,
-        clock);
+        clock,
+        first::knowsTime);
   }
 
   @Provides

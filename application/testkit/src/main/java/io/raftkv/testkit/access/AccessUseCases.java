@@ -50,6 +50,9 @@ public final class AccessUseCases {
   private final ReadGate readGate;
   private final InstantSource clock;
 
+  /** False while the node that these use cases stand for is learning the store's time. */
+  volatile boolean knowsTime = true;
+
   /**
    * Creates the use cases over an open store.
    *
@@ -92,7 +95,8 @@ public final class AccessUseCases {
             readGate,
             () -> CompletableFuture.completedFuture(true),
             audit,
-            clock);
+            clock,
+            () -> knowsTime);
     sessions =
         new SessionService(
             authStore,

@@ -15,6 +15,7 @@ import io.raftkv.application.api.auth.AccountReply;
 import io.raftkv.application.api.auth.Accounts;
 import io.raftkv.application.api.auth.AuthReply;
 import io.raftkv.application.api.auth.Credentials;
+import io.raftkv.application.api.auth.Sessions;
 import io.raftkv.application.api.kv.PageQuery;
 import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.application.api.kv.ReadConsistency;
@@ -185,6 +186,23 @@ final class AccessOverTimeTest {
         .store(admin())
         .put(Key.of(key), Value.of("v"), null, Precondition.NONE, null)
         .join();
+  }
+
+  @Test
+  void noCredentialGetsAnExpiryBeforeTheNodeHasTheStoresTime() {
+    addUser("ann", Role.READ, Scope.ALL);
+    Caller.Known ann = login("ann");
+    var brief = new Accounts.NewKey("brief", Role.READ, Scope.ALL, Duration.ofHours(1));
+    var refusal = new AccountReply.Unavailable<>(Refusal.RECOVERING);
+
+    useCases().knowsTime = false;
+
+    Sessions sessions = useCases().sessions();
+    assertEquals(refusal, sessions.login(ELSEWHERE, "ann", "password-of-ann", false).join());
+    assertEquals(refusal, sessions.refresh(ann).join());
+    assertEquals(refusal, useCases().accounts().addKey(admin(), brief).join());
+    useCases().knowsTime = true;
+    done(useCases().accounts().addKey(admin(), brief).join());
   }
 
   /** The barrier waits for a revocation that was acknowledged elsewhere before the read. */

@@ -50,7 +50,8 @@ final class AuthStateRepliesTest {
             new ReadGate(() -> CompletableFuture.completedFuture(new ReadBarrier.Reached(null))),
             () -> shardsKnow,
             new RecordedAudit(),
-            clock),
+            clock,
+            () -> true),
         RealTime.environment(clock));
   }
 

@@ -139,6 +139,62 @@ class ScenarioTest {
         });
   }
 
+  @Test
+  void aSlowNodeLosesAllItsGroupsWithinFiveSecondsAndGetsNoneBack() {
+    play(
+        () -> {
+          Server slow = leaderOf(SHARD);
+          slow.members().transfer(slow.name()).join();
+          Server healthy = serverOtherThan(slow.name());
+          writeFor(healthy, Duration.ofSeconds(3));
+
+          requireNonNull(cluster.node(slow.name())).disk().slowDown(Duration.ofMillis(400));
+          writeFor(healthy, Duration.ofSeconds(5));
+
+          for (int i = 0; i < 12; i++) {
+            assertFalse(leaders().contains(slow.name()));
+            assertTrue(writeFor(healthy, Duration.ofSeconds(5)) > 50);
+          }
+        });
+  }
+
+  @Test
+  void equallySlowDisksMoveNoLeader() {
+    play(
+        () -> {
+          Server server = leaderOf(0);
+          writeFor(server, CALM.multipliedBy(2)); // until the balancer has done its work
+          List<String> before = leaders();
+
+          cluster.nodes().forEach(node -> node.disk().slowDown(Duration.ofMillis(400)));
+
+          for (int i = 0; i < 30; i++) {
+            assertTrue(writeFor(server, Duration.ofSeconds(2)) > 0);
+            assertEquals(before, leaders());
+          }
+        });
+  }
+
+  private List<String> leaders() {
+    return List.of(leaderOf(0).name(), leaderOf(SHARD).name());
+  }
+
+  /** Writes to both groups in turn, and returns the number of acknowledged writes. */
+  private int writeFor(Server server, Duration time) {
+    int acknowledged = 0;
+    for (long began = simulator.nanos(); !simulator.hasPassed(time, began); ) {
+      Key key = Key.of(acknowledged % 2 == 0 ? "a" : "s");
+      WriteReply reply =
+          as(
+              SimulatedUser.ADMIN,
+              server,
+              store -> store.put(key, Value.EMPTY, null, Precondition.NONE, null));
+      acknowledged += reply instanceof WriteReply.Applied ? 1 : 0;
+      client.sleep(Duration.ofMillis(50));
+    }
+    return acknowledged;
+  }
+
   @ParameterizedTest(name = "the clock of n{0} is two hours behind")
   @ValueSource(ints = {1, 2, 3, 4})
   void aWrongClockChangesNoTimeToLiveInAnyShard(int wrong) {

@@ -14,6 +14,8 @@ import io.raftkv.application.admission.SecurityGate;
 import io.raftkv.application.api.Origin;
 import io.raftkv.application.api.admin.ChangeLog;
 import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.api.admin.LeaderPreference;
+import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.api.admin.Shards;
 import io.raftkv.application.api.admin.Snapshots;
 import io.raftkv.application.api.admin.Standby;
@@ -30,6 +32,7 @@ import io.raftkv.application.health.HealthEvaluator;
 import io.raftkv.application.health.HealthMonitor;
 import io.raftkv.application.health.ReadWarmup;
 import io.raftkv.application.health.Readiness;
+import io.raftkv.application.health.SlowNodeRule;
 import io.raftkv.application.node.AuthMaintenance;
 import io.raftkv.application.node.ErasureSchedule;
 import io.raftkv.application.node.ErasureState;
@@ -123,6 +126,9 @@ public final class Server implements ReplicaFactory {
   private final Map<Long, Supplier<String>> unanswered = new LinkedHashMap<>();
   private final ValueDisk values;
   private final ErasureState erasures;
+  private final SlowNodeRule slowness;
+  private boolean isSlow;
+  private long appliedEntries;
   private long requests;
 
   Server(SimulatedCluster cluster, SimulatedProcess process, NodeDisk disk) {
@@ -132,6 +138,7 @@ public final class Server implements ReplicaFactory {
     this.disk = disk;
     SeededRandom random = process.simulator().random();
     clock = StoreClock.of(process.name(), process.clock(), process::nanoTime);
+    slowness = new SlowNodeRule(process.name());
     environment = new Environment(clock, process, random, random);
     watching = new SimulatedExecutor(process);
     values = new ValueDisk(cluster, this, disk);
@@ -194,12 +201,14 @@ public final class Server implements ReplicaFactory {
     Group group =
         new Group(
             settings.group(shard, shards, files, writes, turns),
-            _ -> new SimulatedReplica(log, process, disk, clock, files::beforeSnapshot),
+            _ ->
+                new SimulatedReplica(
+                    log, process, disk, clock, this::condition, files::beforeSnapshot),
             shard == 0 ? new CaffeinePointReadCache(1_000, Duration.ZERO) : new NoPointReadCache(),
             environment,
             watching,
             new FailingWatchObserver(process.simulator()));
-    group.heed(clock, shard == 0);
+    group.useClock(clock, shard == 0);
     if (name().hashCode() % 2 != 0) {
       group.stateMachine().sliceKeys(1); // the hashes compare its bulk removals with plain ones
     }
@@ -264,7 +273,12 @@ public final class Server implements ReplicaFactory {
     readiness.enter(Readiness.Phase.SERVING);
     process.every(SECOND, values::collect);
     compareClocks();
-    process.every(HealthEvaluator.PERIOD, this::compareClocks);
+    process.every(
+        HealthEvaluator.PERIOD,
+        () -> {
+          compareClocks();
+          compareDisks();
+        });
     process.start(this::joinWhileNoMember);
     return true;
   }
@@ -282,6 +296,26 @@ public final class Server implements ReplicaFactory {
       }
     }
     clock.adjust();
+  }
+
+  /** Applies the real rule for slow nodes. The handover stands in for that of the Raft adapter. */
+  private void compareDisks() {
+    long applied =
+        groups().stream().mapToLong(one -> one.stateMachine().view().appliedIndex()).sum();
+    SlowNodeRule.Delays delays =
+        applied == appliedEntries ? null : new SlowNodeRule.Delays(disk.meanDelay().toMillis(), 0);
+    appliedEntries = applied;
+    List<Cluster.Member> members = first.replication().cluster().lastReported();
+    isSlow = slowness.evaluate(delays, members, process.nanoTime()) != null;
+    if (isSlow) {
+      groups().forEach(group -> group.replication().yieldLeadership("it is slow"));
+    }
+  }
+
+  private NodeCondition condition() {
+    return new NodeCondition(0, 0, 0, 0, -1, 0, 0, "", List.of(), List.of())
+        .with(isSlow ? LeaderPreference.AVOID : LeaderPreference.NEUTRAL)
+        .withDelay(slowness.delayMillis());
   }
 
   /** Returns the store's time at this server. */
@@ -448,7 +482,8 @@ public final class Server implements ReplicaFactory {
         first.readGate(),
         new AuthStatePropagator(host)::propagateToAll,
         AuditLog.NONE,
-        environment.clock());
+        environment.clock(),
+        first::knowsTime);
   }
 
   public Credentials credentials(SimulatedUser user) {

@@ -31,6 +31,11 @@ public final class NodeDisk implements ReplicaFiles {
     delay = longest;
   }
 
+  /** Returns the mean time of a write. */
+  public Duration meanDelay() {
+    return delay.plusMillis(1).dividedBy(2);
+  }
+
   Duration nextDelay(SeededRandom random) {
     return Duration.ofNanos(random.nextLong(50_000, 1_000_000 + delay.toNanos()));
   }

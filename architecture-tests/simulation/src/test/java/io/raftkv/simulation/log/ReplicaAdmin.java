@@ -2,6 +2,7 @@ package io.raftkv.simulation.log;
 
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.api.admin.Leadership;
 import io.raftkv.application.api.admin.Registration;
 import io.raftkv.application.port.log.AppendReply;
@@ -63,7 +64,17 @@ final class ReplicaAdmin implements Cluster {
       boolean isVoter = group.isKnownAsVoter(name, replica.requireFiles());
       members.add(
           new Member(
-              name, name, isVoter, state, null, null, last, applied, 0, responds ? null : state));
+              name,
+              name,
+              isVoter,
+              state,
+              null,
+              null,
+              last,
+              applied,
+              0,
+              responds ? null : state,
+              responds && other != null ? other.condition.get() : null));
     }
     return members;
   }
@@ -261,6 +272,17 @@ final class ReplicaAdmin implements Cluster {
     return replica.propose(null, members).join().orElse(null) instanceof AppendReply.Applied
         ? new ChangeReply.Done(name)
         : new ChangeReply.Unknown("leadership was lost while the change was under way");
+  }
+
+  /** Hands over to a voter that does not avoid leading, and returns whether that was done. */
+  boolean yieldToFasterVoter() {
+    Predicate<String> isWilling =
+        name ->
+            lastReported().stream()
+                .filter(member -> member.id().equals(name) && member.canLeadAtOnce())
+                .anyMatch(
+                    member -> LeaderPreference.of(member.condition()) != LeaderPreference.AVOID);
+    return make(leader -> leader.handOver(isWilling)) instanceof ChangeReply.Done;
   }
 
   private ChangeReply handOver(Predicate<String> isWanted) {

@@ -3,6 +3,7 @@ package io.raftkv.simulation.log;
 import io.raftkv.adapters.storage.codec.StorageBatchCodec;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.api.admin.SnapshotReply;
 import io.raftkv.application.clock.StoreClock;
 import io.raftkv.application.port.MalformedBytesException;
@@ -17,6 +18,7 @@ import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.application.port.log.Replication;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.simulation.engine.Network;
+import io.raftkv.simulation.engine.RareEvent;
 import io.raftkv.simulation.engine.SimulatedProcess;
 import io.raftkv.simulation.engine.Simulator;
 import java.nio.ByteBuffer;
@@ -31,6 +33,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One node's replica of a {@link SimulatedGroup}, from its start until it is closed or crashes. */
@@ -42,6 +45,7 @@ public final class SimulatedReplica implements Replication, ReplicatedLog {
   private final SimulatedProcess process;
   private final NodeDisk disk;
   private final StoreClock clock;
+  final Supplier<NodeCondition> condition;
   final Runnable beforeSnapshot;
   private final Simulator simulator;
   private final ReplicaReads reads;
@@ -65,11 +69,13 @@ public final class SimulatedReplica implements Replication, ReplicatedLog {
       SimulatedProcess process,
       NodeDisk disk,
       StoreClock clock,
+      Supplier<NodeCondition> condition,
       Runnable beforeSnapshot) {
     this.group = group;
     this.process = process;
     this.disk = disk;
     this.clock = clock;
+    this.condition = condition;
     this.beforeSnapshot = beforeSnapshot;
     this.simulator = group.simulator;
     this.files = disk.get(group.id);
@@ -389,7 +395,7 @@ public final class SimulatedReplica implements Replication, ReplicatedLog {
 
   @Override
   public void yieldLeadership(String why) {
-    handOver();
+    simulator.countIf(admin.yieldToFasterVoter(), RareEvent.SLOW_LEADER_HANDED_OVER);
   }
 
   @Override
