@@ -225,6 +225,19 @@ groups:
           description: "The node serves, but cannot start again. Its log has the reason. Repair the source of the key before any restart."
           runbook_url: docs/runbook.md#masterkeyunusable
 
+      # ClockWrong covers the clocks of members.
+      - alert: NodeSick
+        expr: >
+          raftkv_alarm{code=~"node_slow|disk_stalled|cut_off|log_blocked"} == 1
+          or (raftkv_alarm{code="clock_wrong"} == 1 unless on (job, instance) raftkv_raft_clock_ahead_seconds)
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has the alarm {{ $labels.code }}"
+          description: "The node's machine only half works. kvcli cluster status names the cause. The alarm ends by itself after the repair."
+          runbook_url: docs/runbook.md#nodesick
+
   - name: raftkv-cluster
     rules:
       - alert: RaftNoLeader
@@ -306,8 +319,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The clock of {{ $labels.instance }} is {{ $value | humanizeDuration }} away from those of most members"
-          description: "Valid credentials may seem to have expired on this node, and with one more wrong clock there may be no majority with the right time. Correct the clock: chronyc makestep."
+          summary: "The clock of {{ $labels.instance }} is {{ $value | humanizeDuration }} away from the store's time"
+          description: "The store ignores this clock, but with one more wrong clock there may be no majority with the right time. Correct the clock: chronyc makestep."
           runbook_url: docs/runbook.md#clockwrong
 
   - name: raftkv-storage

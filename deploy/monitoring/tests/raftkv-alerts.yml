@@ -594,6 +594,27 @@ tests:
         eval_time: 8m
         exp_samples:
           - {labels: 'ALERTS{alertname="StateDiverged", alertstate="firing", severity="critical", job="raftkv", instance="n1"}', value: 1}
+  - name: NodeSick
+    interval: 1m
+    input_series:
+      - {series: 'raftkv_alarm{job="raftkv", instance="n1", code="node_slow"}', values: "0x2 1x10"}
+      - {series: 'raftkv_alarm{job="raftkv", instance="alone", code="clock_wrong"}', values: "0x2 1x10"}
+    promql_expr_test:
+      - expr: ALERTS{alertname="NodeSick", alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="NodeSick", alertstate="firing", severity="warning", job="raftkv", instance="n1", code="node_slow"}', value: 1}
+          - {labels: 'ALERTS{alertname="NodeSick", alertstate="firing", severity="warning", job="raftkv", instance="alone", code="clock_wrong"}', value: 1}
+  - name: NodeSick, not for a short alarm, nor for the clock of a member
+    interval: 1m
+    input_series:
+      - {series: 'raftkv_alarm{job="raftkv", instance="n1", code="node_slow"}', values: "0x2 1x2 0x14"}
+      - {series: 'raftkv_alarm{job="raftkv", instance="n2", code="clock_wrong"}', values: "1x20"}
+      - {series: 'raftkv_raft_clock_ahead_seconds{job="raftkv", instance="n2"}', values: "90x20"}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertname="NodeSick", alertstate="firing"}[20m])
+        eval_time: 20m
+        exp_samples: []
   - name: ClockWrong, ahead or behind
     interval: 1m
     input_series:

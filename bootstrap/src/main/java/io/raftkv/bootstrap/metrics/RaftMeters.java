@@ -115,7 +115,7 @@ public final class RaftMeters implements RaftObserver {
         () -> node.participation().mismatches());
     series.gauge(
         "raftkv_raft_clock_ahead_seconds",
-        "how far this node's clock is ahead of most members'; negative if behind",
+        "how far this node's clock is ahead of the store's time; negative if behind",
         () -> node.participation().clockAheadMillis() / 1e3);
   }
 
