@@ -65,6 +65,7 @@ final class ArchivedStore implements ChangeLog, Snapshots, BackupFormat, Backups
   long lostBelow;
   long copyIndex = -1;
   boolean isDemoted;
+  boolean isTimeInDoubt;
   boolean failsBackups;
   int backupsTaken;
   long readRevision;
@@ -101,7 +102,7 @@ final class ArchivedStore implements ChangeLog, Snapshots, BackupFormat, Backups
     environment =
         new Environment(() -> Instant.ofEpochMilli(now), this, new Random(1), new Random(seed));
     export = new TemporarySnapshots(folder, DataKeys.none());
-    catalog = new ArchiveCatalog(place, CODEC, WINDOW, environment.clock());
+    catalog = new ArchiveCatalog(place, CODEC, WINDOW, environment.clock(), _ -> !isTimeInDoubt);
     backups =
         new StoreBackups(
             place,

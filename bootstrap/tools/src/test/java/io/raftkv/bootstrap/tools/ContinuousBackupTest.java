@@ -408,6 +408,23 @@ final class ContinuousBackupTest {
   }
 
   @Test
+  void aJumpOfTheTimeRemovesNoMomentUntilItsAgeIsCertain() throws IOException {
+    long time = putAndStore();
+    store.isTimeInDoubt = true;
+    for (int i = 0; i < 5; i++) {
+      store.now += Duration.ofDays(1).toMillis();
+      backUpWithClockError(0);
+      store.pass(240);
+    }
+    assertEquals(1, revision(points().toTime(time)));
+
+    store.isTimeInDoubt = false;
+    backUpWithClockError(0);
+    store.pass(2_000);
+    assertFails("", () -> points().toTime(time));
+  }
+
+  @Test
   void anOldChainStaysUntilTheNextOneHasABackup() throws IOException {
     putAndStore();
     store.put("k", "lost");
