@@ -2,7 +2,7 @@
 """Measures what one sick member of three does to the clients of the other two, in RaftKV and in etcd.
 
 Usage: run.py DISTRIBUTION [PATTERN]. The pattern selects rows by their names, such as 'clock|hung disk, leader'.
-Needs root, cc, nft, Linux 5.19, and etcd on the PATH. It runs in a network namespace of its own.
+Needs root, cc, nft, wrk, Linux 5.19, and etcd on the PATH. It runs in a network namespace of its own.
 docs/benchmarks.md has the method. The exit code is 1 if RaftKV has lost a write, a key or its history.
 """
 
@@ -29,6 +29,7 @@ WARM_SECONDS = 6
 FAULT_SECONDS = 15
 WINDOW_SECONDS = 0.5
 PAUSE_SECONDS = 0.02
+FULL_LOAD_SECONDS = 600
 DAY = 86400
 
 
@@ -182,6 +183,23 @@ def equally_slow(dist: str, tools: str) -> None:
         print(f"\nWith all disks equally slow: {members[0].term() - term} new terms, {lost} lost writes.")
 
 
+def full_load(dist: str, tools: str) -> None:
+    """Puts random keys through 128 connections at each member, as fast as the cluster takes them."""
+    with open(f"{tools}/puts.lua", "w") as script:
+        script.write('request = function()\n'
+                     '  return wrk.format("PUT", "/keys/k" .. math.random(100000), nil, string.rep("v", 200))\nend\n')
+    with cluster(dist, tools) as members:
+        term = members[0].term()
+        loads = [subprocess.Popen(["wrk", "-t1", "-c128", f"-d{FULL_LOAD_SECONDS}s", "-s", script.name,
+                                   f"http://127.0.0.1:{member.http_port}"], stdout=subprocess.PIPE, text=True)
+                 for member in members]
+        reports = "".join(load.communicate()[0] for load in loads)
+        rate = sum(map(float, re.findall(r"Requests/sec: *([\d.]+)", reports)))
+        refused = sum(map(int, re.findall(r"Non-2xx or 3xx responses: *(\d+)", reports)))
+        print(f"\nIn {FULL_LOAD_SECONDS} s at {rate:.0f} puts a second: {members[0].term() - term} new terms, "
+              f"{refused} refused puts.")
+
+
 def main() -> int:
     if len(sys.argv) not in (2, 3):
         print(__doc__, file=sys.stderr)
@@ -205,6 +223,8 @@ def main() -> int:
     all_lost += wrong_clocks(dist, tools, selects)
     if selects("equally slow"):
         equally_slow(dist, tools)
+    if selects("full load"):
+        full_load(dist, tools)
     shutil.rmtree(tools)
     return 1 if all_lost else 0
 
