@@ -14,7 +14,7 @@ import io.raftkv.system.harness.Distribution;
 import io.raftkv.system.harness.ServerClient;
 import io.raftkv.system.harness.ServerProcess;
 import io.raftkv.system.harness.Shell;
-import io.raftkv.system.harness.SickDisk;
+import io.raftkv.system.harness.SickMachine;
 import io.raftkv.system.load.SteadyWriter;
 import io.raftkv.system.network.Loopback;
 import io.raftkv.testkit.LoopbackPort;
@@ -39,13 +39,13 @@ final class SickNodesIT {
   @RegisterExtension final Clusters clusters = new Clusters();
   @TempDir Path folder;
 
-  private final Map<ClusterNode, SickDisk> disks = new HashMap<>();
+  private final Map<ClusterNode, SickMachine> disks = new HashMap<>();
 
   private ClusterProcesses startThree() throws IOException {
     ClusterProcesses cluster = clusters.open(new Loopback());
     for (int i = 0; i < 3; i++) {
       ClusterNode node = cluster.add();
-      disks.put(node, new SickDisk(folder.resolve(node.name())));
+      disks.put(node, new SickMachine(folder.resolve(node.name())));
       node.environment(diskOf(node).environment());
     }
     cluster.startAll();
@@ -53,7 +53,7 @@ final class SickNodesIT {
     return cluster;
   }
 
-  private SickDisk diskOf(ClusterNode node) {
+  private SickMachine diskOf(ClusterNode node) {
     return Objects.requireNonNull(disks.get(node));
   }
 
@@ -89,7 +89,9 @@ final class SickNodesIT {
         diskOf(node).failNextSync();
       }
       Await.until(
-          AGREEMENT, "all syncs fail", () -> disks.values().stream().allMatch(SickDisk::hasFailed));
+          AGREEMENT,
+          "all syncs fail",
+          () -> disks.values().stream().allMatch(SickMachine::hasFailed));
       writer.awaitAcknowledged(50);
       cluster.awaitReady(cluster.nodes());
       assertEquals(cluster.nodes(), cluster.up());
@@ -131,7 +133,7 @@ final class SickNodesIT {
 
   @Test
   void aStandaloneServerExitsAfterAFailedSyncAndKeepsItsKeys() throws Exception {
-    SickDisk disk = new SickDisk(folder.resolve("disk"));
+    SickMachine disk = new SickMachine(folder.resolve("disk"));
     Path data = folder.resolve("data");
     try (ServerProcess server = ServerProcess.launch(data, disk.environment());
         ServerClient client = new ServerClient(server.awaitReady())) {

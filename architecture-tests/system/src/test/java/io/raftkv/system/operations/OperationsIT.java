@@ -38,6 +38,10 @@ final class OperationsIT {
   private static final long SEED_OF_CI = 14_933;
 
   private final long minutes = Long.getLong("raftkv.operations.minutes", 0); // 0 for one whole seed
+
+  /** The run of CI leaves the {@link SickSteps} to {@link SickSitesIT}. */
+  private final boolean isRunOfCi = minutes == 0 && Long.getLong("raftkv.operations.seed") == null;
+
   private final long end = System.nanoTime() + Duration.ofMinutes(minutes).toNanos();
   private final List<Step> steps = named("raftkv.operations.steps", Step.class);
   private final List<Mistake> mistakes = named("raftkv.operations.mistakes", Mistake.class);
@@ -113,12 +117,7 @@ final class OperationsIT {
       return;
     }
     deployment.begin("set-up", random.split());
-    deployment.primary().start();
-    deployment.clients().write();
-    if (deployment.hasStandby()) {
-      deployment.standby().launch();
-      new SiteSteps(deployment, Mistake.NONE).follow();
-    }
+    setUp(deployment);
     for (int i = 0; i < STEPS_OF_SEED && !possibleSteps(deployment).isEmpty(); i++) {
       Step step = pick(random, possibleSteps(deployment));
       Mistake mistake = pick(random, possibleMistakes(deployment, step));
@@ -142,8 +141,20 @@ final class OperationsIT {
     deployment.checks().continuousBackup();
   }
 
+  static void setUp(Deployment deployment) throws IOException {
+    deployment.primary().start();
+    deployment.clients().write();
+    if (deployment.hasStandby()) {
+      deployment.standby().launch();
+      new SiteSteps(deployment, Mistake.NONE).follow();
+    }
+  }
+
   private List<Step> possibleSteps(Deployment deployment) {
-    return steps.stream().filter(step -> !possibleMistakes(deployment, step).isEmpty()).toList();
+    return steps.stream()
+        .filter(step -> !isRunOfCi || (step != Step.WRONG_CLOCK && step != Step.SICK_DISK))
+        .filter(step -> !possibleMistakes(deployment, step).isEmpty())
+        .toList();
   }
 
   private List<Mistake> possibleMistakes(Deployment deployment, Step step) {
@@ -154,7 +165,7 @@ final class OperationsIT {
    * Does the everyday work between two steps, so that both snapshots and logs have data. Returns a
    * moment in that work.
    */
-  private static Instant useStore(Deployment deployment) throws IOException {
+  static Instant useStore(Deployment deployment) throws IOException {
     Site primary = deployment.primary();
     if (deployment.features().shards() && primary.isCluster() && !primary.hasShards()) {
       new ShardAdmin(primary.leader()).split(Clients.SHARDED);

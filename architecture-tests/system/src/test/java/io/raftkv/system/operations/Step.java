@@ -11,7 +11,7 @@ import static io.raftkv.system.operations.Mistake.REPEAT;
 import java.io.IOException;
 import java.util.List;
 
-/** A procedure of the manual, with the mistakes that it allows. */
+/** A procedure of the manual or a fault of a machine, with the mistakes that it allows. */
 enum Step {
   BACK_UP(KILL, REPEAT, MISSING_SETTING, HIDDEN_TARGET),
   RESTORE(KILL, REPEAT, OLD_FOLDER, HALF_COPY, MISSING_SETTING, HIDDEN_TARGET, OLD_NODE),
@@ -26,7 +26,9 @@ enum Step {
   FAIL_OVER_AND_BACK(KILL, REPEAT, OLD_FOLDER),
   REVERT(KILL, REPEAT),
   ERASE(KILL, REPEAT),
-  ROTATE_KEY(KILL, REPEAT, MISSING_SETTING);
+  ROTATE_KEY(KILL, REPEAT, MISSING_SETTING),
+  WRONG_CLOCK(KILL),
+  SICK_DISK(KILL);
 
   @SuppressWarnings("ImmutableEnumChecker") // the list is unmodifiable
   private final List<Mistake> mistakes;
@@ -44,7 +46,7 @@ enum Step {
         (mistake != OLD_NODE || hasPeers) && (mistake != MISSING_SETTING || encrypts);
     return (mistake == Mistake.NONE || mistakes.contains(mistake))
         && switch (this) {
-          case BACK_UP, REVERT, ERASE -> true;
+          case BACK_UP, REVERT, ERASE, WRONG_CLOCK, SICK_DISK -> true;
           case RESTORE, CONVERT -> fitsTool;
           case RECOVER -> fitsTool && primary.isCluster();
           case MIGRATE -> fitsTool && !primary.isCluster();
@@ -59,6 +61,7 @@ enum Step {
   boolean keepsHistory(Mistake mistake) {
     return switch (this) {
       case BACK_UP, MOVE_NODE, REPLACE_MEMBER, REPLACE_DISK, REBUILD_STANDBY, ROTATE_KEY -> true;
+      case WRONG_CLOCK, SICK_DISK -> true;
       case REVERT -> mistake != KILL;
       case RESTORE, RECOVER, CONVERT, MIGRATE, PROMOTE, FAIL_OVER_AND_BACK, ERASE -> false;
     };
@@ -80,6 +83,12 @@ enum Step {
       case REVERT -> new DataSteps(deployment, mistake).revert();
       case ERASE -> new DataSteps(deployment, mistake).erase();
       case ROTATE_KEY -> new NodeSteps(deployment, mistake).rotateKey();
+      case WRONG_CLOCK -> new SickSteps(deployment, mistake).wrongClock(anySite(deployment));
+      case SICK_DISK -> new SickSteps(deployment, mistake).sickDisk(anySite(deployment));
     }
+  }
+
+  private static Site anySite(Deployment deployment) {
+    return Features.pick(deployment.random(), deployment.sites());
   }
 }

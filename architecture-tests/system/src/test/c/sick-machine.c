@@ -1,11 +1,13 @@
 /*
- * A library for LD_PRELOAD that makes the syncs of one process slow, or lets them fail. The folder that SICK_DISK names
- * has the orders, as symbolic links, which are read and replaced atomically:
+ * A library for LD_PRELOAD that makes the syncs of one process slow or lets them fail, and sets its wall clock. The
+ * folder that SICK_MACHINE names has the orders, as symbolic links, which are read and replaced atomically:
  *   delay     points to the milliseconds that each sync takes
  *   broken    lets all syncs fail
  *   glitch    lets the next sync fail, which removes the link
+ *   ahead     points to the seconds by which the wall clock is ahead
  */
 #define _GNU_SOURCE
+#include <dlfcn.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,7 +16,7 @@
 #include <unistd.h>
 
 static const char *order(char path[4096], const char *name) {
-  snprintf(path, 4096, "%s/%s", getenv("SICK_DISK"), name);
+  snprintf(path, 4096, "%s/%s", getenv("SICK_MACHINE"), name);
   return path;
 }
 
@@ -37,3 +39,19 @@ static int sick_sync(long call, int file) {
 int fsync(int file) { return sick_sync(SYS_fsync, file); }
 
 int fdatasync(int file) { return sick_sync(SYS_fdatasync, file); }
+
+int clock_gettime(clockid_t clock, struct timespec *time) {
+  static int (*original)(clockid_t, struct timespec *);
+  if (original == NULL) {
+    original = dlsym(RTLD_NEXT, "clock_gettime");
+  }
+  int result = original(clock, time);
+  if (clock == CLOCK_REALTIME) {
+    char path[4096];
+    char text[16] = {0};
+    int error = errno;
+    time->tv_sec += readlink(order(path, "ahead"), text, sizeof text - 1) > 0 ? atol(text) : 0;
+    errno = error;
+  }
+  return result;
+}

@@ -7,14 +7,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 
-/** The disk of one process, whose syncs a test can delay or fail. Needs Linux and a C compiler. */
-public final class SickDisk {
+/** The disk and the wall clock of one process, which a test can make sick. Needs Linux and cc. */
+public final class SickMachine {
   private final Path orders;
 
   /** Builds the library in a new folder. */
-  public SickDisk(Path folder) throws IOException {
+  public SickMachine(Path folder) throws IOException {
     orders = Files.createDirectories(folder.toAbsolutePath());
-    String library = orders.resolve("sick-disk.so").toString();
+    String library = orders.resolve("sick-machine.so").toString();
     Shell.expect(
         "cc",
         "-Wall",
@@ -24,13 +24,17 @@ public final class SickDisk {
         "-fPIC",
         "-o",
         library,
-        "src/test/c/sick-disk.c");
+        "src/test/c/sick-machine.c",
+        "-ldl");
   }
 
-  /** Returns the variables that give a process this disk. */
+  /** Returns the variables that put a process on this machine. */
   public Map<String, String> environment() {
     return Map.of(
-        "LD_PRELOAD", orders.resolve("sick-disk.so").toString(), "SICK_DISK", orders.toString());
+        "LD_PRELOAD",
+        orders.resolve("sick-machine.so").toString(),
+        "SICK_MACHINE",
+        orders.toString());
   }
 
   public void slowDown(Duration sync) throws IOException {
@@ -50,7 +54,12 @@ public final class SickDisk {
     Files.createSymbolicLink(orders.resolve("broken"), Path.of("yes"));
   }
 
+  public void setClockAhead(Duration error) throws IOException {
+    Files.createSymbolicLink(orders.resolve("ahead"), Path.of(Long.toString(error.toSeconds())));
+  }
+
   public void repair() throws IOException {
+    Files.deleteIfExists(orders.resolve("ahead"));
     Files.deleteIfExists(orders.resolve("delay"));
     Files.deleteIfExists(orders.resolve("broken"));
   }
