@@ -122,7 +122,7 @@ bench-shards: dist  ## measure shards on three to seven nodes for five minutes
 	SECTIONS="machine shards-growth shards-costs" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
 bench-shards-quick: dist  ## the same, but short, only to see that the benchmark works
 	SECTIONS="machine shards-growth shards-costs" DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)
-bench-sick-nodes: dist  ## compare what one sick node does to RaftKV and to etcd, for 15 minutes, as root: ROWS=pattern
+bench-sick-nodes: dist  ## compare what one sick node does to RaftKV and to etcd, for 25 minutes, as root: ROWS=pattern
 	bootstrap/benchmarks/sick-nodes/run.py $(DIST) "$$ROWS"
 bench-encryption: dist  ## compare puts with and without encryption for 15 minutes
 	SECTIONS="machine encryption" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
