@@ -287,11 +287,13 @@ public final class HttpListener {
   }
 
   /** Closes all connections and ends the threads. Blocks for a second at most. Idempotent. */
-  public void close() throws InterruptedException {
+  public synchronized void close() throws InterruptedException {
     parseErrors.close();
-    connections.closeConnections();
-    spareConnections.closeConnections();
-    worker.shutdown();
+    if (!worker.isShutdown()) { // its threads take no more tasks, but may still have connections
+      connections.closeConnections();
+      spareConnections.closeConnections();
+      worker.shutdown();
+    }
     if (!worker.awaitTermination(CLOSE_MILLIS, TimeUnit.MILLISECONDS)) {
       worker.shutdownNow();
     }
