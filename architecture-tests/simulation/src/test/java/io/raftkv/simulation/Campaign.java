@@ -2,6 +2,7 @@ package io.raftkv.simulation;
 
 import io.raftkv.simulation.engine.RareEvent;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
@@ -21,6 +22,7 @@ final class Campaign {
   private static final Duration RUN_MAX = Duration.ofMinutes(2);
 
   private final Map<RareEvent, Long> counts = new EnumMap<>(RareEvent.class);
+  private final List<Long> usefulSeeds = new ArrayList<>();
   private Duration simulated = Duration.ZERO;
   private int seeds;
 
@@ -29,11 +31,15 @@ final class Campaign {
     FutureTask<List<Simulation.Result>> run = new FutureTask<>(() -> Simulation.run(seed));
     Thread thread = Thread.ofPlatform().daemon().start(run);
     try {
+      int reached = counts.size();
       for (Simulation.Result result : run.get(RUN_MAX.toSeconds(), TimeUnit.SECONDS)) {
         simulated = simulated.plus(result.simulated());
         result.counts().forEach((event, count) -> counts.merge(event, count, Long::sum));
       }
       seeds++;
+      if (counts.size() > reached) {
+        usefulSeeds.add(seed);
+      }
     } catch (ExecutionException e) {
       throw new AssertionError(String.valueOf(e.getCause()), e.getCause());
     } catch (TimeoutException e) {
@@ -52,7 +58,7 @@ final class Campaign {
   @Override
   public String toString() {
     Duration processor = ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
-    return "%d seeds, %d simulated seconds in %d s of processor time: %s"
-        .formatted(seeds, simulated.toSeconds(), processor.toSeconds(), counts);
+    return "%d seeds, %d simulated seconds in %d s of processor time: %s; new events came from %s"
+        .formatted(seeds, simulated.toSeconds(), processor.toSeconds(), counts, usefulSeeds);
   }
 }
