@@ -41,8 +41,8 @@ final class SickNodesIT {
 
   private final Map<ClusterNode, SickMachine> disks = new HashMap<>();
 
-  private ClusterProcesses startThree() throws IOException {
-    ClusterProcesses cluster = clusters.open(new Loopback());
+  private ClusterProcesses startThree(String... flags) throws IOException {
+    ClusterProcesses cluster = clusters.open(new Loopback(), flags);
     for (int i = 0; i < 3; i++) {
       ClusterNode node = cluster.add();
       disks.put(node, new SickMachine(folder.resolve(node.name())));
@@ -106,6 +106,24 @@ final class SickNodesIT {
       broken.restart();
       cluster.awaitReady(cluster.nodes());
       writer.verifyAt(broken);
+    }
+  }
+
+  /** Without its report, the leader would recover and win again before any timeout ends. */
+  @Test
+  void aLeaderWhoseLogFailsIsReplacedBeforeAnyTimeoutCouldEnd() throws Exception {
+    Duration timeout = Duration.ofSeconds(20);
+    ClusterProcesses cluster = startThree("--raft.heartbeat-timeout=" + timeout.toSeconds() + "s");
+    ClusterNode broken = cluster.awaitLeader();
+    List<ClusterNode> others = cluster.without(broken);
+    try (SteadyWriter writer = new SteadyWriter("failed-", others)) {
+      writer.awaitAcknowledged(20);
+
+      diskOf(broken).failNextSync();
+
+      Await.until(
+          timeout.dividedBy(2), "another node leads", () -> others.contains(cluster.leaderNow()));
+      writer.awaitAcknowledged(20);
     }
   }
 
