@@ -90,7 +90,7 @@ public final class ServedStore implements AutoCloseable {
   public final Queue<String> observed = new ConcurrentLinkedQueue<>();
   public final TtlSweeper expiry;
   public final AccessUseCases useCases;
-  private final TestStore live;
+  public final TestStore live;
   private final UseCases served;
   public volatile String metrics = "# EOF\n";
   public volatile DebugArchives debugArchives =

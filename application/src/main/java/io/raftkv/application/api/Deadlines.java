@@ -4,7 +4,10 @@ import io.raftkv.domain.command.ClockCorrection;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Converts between times to live and deadlines, by the store's time. Thread-safe. */
@@ -14,6 +17,7 @@ public final class Deadlines {
 
   private final InstantSource clock;
   private final InstantSource clusterClock;
+  private final BooleanSupplier isKnown;
 
   public Deadlines(InstantSource clock) {
     this(clock, clock);
@@ -21,13 +25,21 @@ public final class Deadlines {
 
   /** Creates the deadlines of a caller whose clock may be far from the store's. */
   public Deadlines(InstantSource clock, InstantSource clusterClock) {
+    this(clock, clusterClock, () -> true);
+  }
+
+  /** Creates the deadlines of a node, which learns the store's time after its start. */
+  public Deadlines(InstantSource clock, InstantSource clusterClock, BooleanSupplier isKnown) {
+    this.isKnown = isKnown;
     this.clock = clock;
     this.clusterClock = clusterClock;
   }
 
-  /** Returns the store's time, in milliseconds since the epoch. */
-  public long nowMillis() {
-    return clusterClock.millis();
+  /** Returns the store's time, or empty while the node may still go by a wrong clock. */
+  public Optional<Instant> now() {
+    return isKnown.getAsBoolean()
+        ? Optional.of(Instant.ofEpochMilli(clusterClock.millis()))
+        : Optional.empty();
   }
 
   /**

@@ -217,6 +217,7 @@ public final class Group {
     storeClock = clock;
     historyCompactor.checkAges(clock::vouchesFor);
     store.interpretTimes(clock::otherMeanings);
+    store.checkTime(clock::settle);
     if (isFirst) {
       clock.startAfter(this::logMillis);
     }

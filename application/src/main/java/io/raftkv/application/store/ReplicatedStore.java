@@ -57,6 +57,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +78,7 @@ public final class ReplicatedStore implements KeyValueStore {
   private final InstantSource clock;
   private final Environment environment;
   private final Deadlines deadlines;
+  private volatile BooleanSupplier knowsTime = () -> true;
   private final Quota quota;
   private final HistoryThrottle throttle;
   private final LeaseRenewalBatcher leaseBatcher;
@@ -116,7 +118,7 @@ public final class ReplicatedStore implements KeyValueStore {
     this.cache = cache;
     this.clock = environment.clock();
     this.environment = environment;
-    this.deadlines = new Deadlines(clock);
+    this.deadlines = new Deadlines(clock, clock, () -> knowsTime.getAsBoolean());
     this.quota = new Quota(stateMachine, values, quotaBytes);
     Scheduler scheduler = environment.scheduler();
     this.throttle = new HistoryThrottle(stateMachine, quota, readGate, clock, scheduler);
@@ -564,6 +566,11 @@ public final class ReplicatedStore implements KeyValueStore {
   /** Sets what returns the other times of the store that a reader may mean by a time. */
   public void interpretTimes(LongFunction<List<Long>> others) {
     base.otherMeanings = others;
+  }
+
+  /** Sets what returns whether the node has the store's time yet. */
+  public void checkTime(BooleanSupplier isKnown) {
+    base.knowsTime = isKnown;
   }
 
   private TimedReads timedReads() {

@@ -109,7 +109,16 @@ public final class UndoRoutes {
   }
 
   private static void time(HttpCall call) {
-    Instant now = Instant.ofEpochMilli(call.store().deadlines().nowMillis());
+    Instant now =
+        call.store()
+            .deadlines()
+            .now()
+            .orElseThrow(
+                () ->
+                    new RequestException(
+                        503,
+                        "recovering",
+                        "the node is learning the store's time; retry, or use another node"));
     call.json(200, json -> json.writeStringField("time", now.toString()));
   }
 

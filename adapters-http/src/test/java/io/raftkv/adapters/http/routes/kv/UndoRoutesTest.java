@@ -43,6 +43,9 @@ final class UndoRoutesTest extends HttpTestCase {
     long millis = server.millis.addAndGet(86_400_000);
 
     assertEquals(Instant.ofEpochMilli(millis).toString(), json(get("/time")).get("time").asText());
+
+    server.live.store().checkTime(() -> false);
+    assertError(503, "recovering", get("/time"));
   }
 
   @Test
