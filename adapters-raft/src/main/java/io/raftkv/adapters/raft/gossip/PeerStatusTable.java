@@ -78,13 +78,14 @@ public final class PeerStatusTable {
     return last == null || now - last.atNanos() > ageMax ? null : last.report();
   }
 
-  /** Returns whether the node has missed a report, or says that it is slow or its disk hangs. */
+  /** Returns whether the node has missed a report, or says that it is slow or its disk is sick. */
   public boolean isSick(String nodeId) {
     Received last = received.get(nodeId);
     NodeCondition condition = last == null ? null : last.report().condition();
     return last == null
         || nanoTime.getAsLong() - last.atNanos() > RECENT.toNanos() / 2
         || last.report().unavailableReason().equals(LocalStatus.DISK_STALLED)
+        || last.report().lacksLog()
         || (condition != null && condition.delayMillis() >= SICK_DELAY.toMillis())
         || PeerStatus.isSlow(condition);
   }

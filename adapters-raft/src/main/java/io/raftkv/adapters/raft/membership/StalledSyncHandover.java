@@ -28,7 +28,7 @@ public final class StalledSyncHandover {
   private final PeerStatusTable reports;
   private final RaftThreads threads;
   private final Consumer<String> handOver;
-  private final long stallNanos;
+  private final long firstCheckNanos;
   private final AtomicBoolean hasTimer = new AtomicBoolean();
 
   /**
@@ -46,35 +46,38 @@ public final class StalledSyncHandover {
     this.reports = reports;
     this.threads = threads;
     this.handOver = handOver;
-    stallNanos = Math.max(STALL_MIN.toNanos(), heartbeatTimeout.toNanos() / 3);
+    firstCheckNanos =
+        Math.max(STALL_MIN.toNanos(), heartbeatTimeout.toNanos() / 3) - RaftThreads.SLOT.toNanos();
   }
 
   /** Notes that the log has begun a write. Does not block. */
   public void writing() {
     Replica replica = hasTimer.get() ? null : current.get();
     if (replica != null && replica.leads() && hasTimer.compareAndSet(false, true)) {
-      threads.after(Duration.ofNanos(stallNanos), this::check);
+      threads.after(Duration.ofNanos(firstCheckNanos), () -> check(false));
     }
   }
 
-  private void check() {
+  /** It takes two checks, since a write that has only paused with the process ends at once. */
+  private void check(boolean wasOutrun) {
     Replica replica = current.get();
     long nanos = current.diskUseNanos();
+    long millis = TimeUnit.NANOSECONDS.toMillis(nanos);
     if (replica == null || !replica.leads() || nanos < 0) {
       hasTimer.set(false);
       if (current.diskUseNanos() >= 0) { // a write that began just now has found the old timer
         writing();
       }
-    } else if (nanos < stallNanos) {
-      threads.after(Duration.ofNanos(stallNanos - nanos), this::check);
-    } else if (isOutrun(replica, TimeUnit.NANOSECONDS.toMillis(nanos))) {
+    } else if (nanos < firstCheckNanos) {
+      threads.after(Duration.ofNanos(firstCheckNanos - nanos), () -> check(false));
+    } else if (!isOutrun(replica, millis)) {
+      threads.after(RaftThreads.SLOT, () -> check(false));
+    } else if (!wasOutrun) {
+      threads.after(RaftThreads.SLOT, () -> check(true));
+    } else {
       hasTimer.set(false);
       handOver.accept(
-          "a write to its log has taken "
-              + TimeUnit.NANOSECONDS.toMillis(nanos)
-              + " ms so far, and the others have done theirs");
-    } else {
-      threads.after(RaftThreads.SLOT, this::check);
+          "a write to its log has taken " + millis + " ms so far, and the others have done theirs");
     }
   }
 
@@ -87,8 +90,6 @@ public final class StalledSyncHandover {
   private boolean isFast(String voter, long millis) {
     PeerStatus report = reports.recent(voter);
     NodeCondition condition = report == null ? null : report.condition();
-    return condition != null
-        && !PeerStatus.isSlow(condition)
-        && condition.delayMillis() * FACTOR <= millis;
+    return condition != null && condition.delayMillis() * FACTOR <= millis;
   }
 }

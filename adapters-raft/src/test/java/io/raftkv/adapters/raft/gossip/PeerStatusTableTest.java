@@ -1,5 +1,6 @@
 package io.raftkv.adapters.raft.gossip;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,8 +9,11 @@ import io.raftkv.adapters.raft.message.PeerStatuses;
 import io.raftkv.application.api.admin.NodeCondition;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class PeerStatusTableTest {
   private long nanos;
@@ -32,5 +36,20 @@ final class PeerStatusTableTest {
     assertFalse(table.isSick("b"));
     nanos++;
     assertTrue(table.isSick("b"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "log_stalled, true",
+    "log_failed, true",
+    "disk_full, true",
+    "disk_stalled, true",
+    "shutting_down, false"
+  })
+  void aNodeIsSickIfItsDiskIs(String reason, boolean isSick) {
+    reportDelay(1);
+    table.add(PeerStatuses.unavailable(Objects.requireNonNull(table.last("b")), reason));
+
+    assertEquals(isSick, table.isSick("b"));
   }
 }

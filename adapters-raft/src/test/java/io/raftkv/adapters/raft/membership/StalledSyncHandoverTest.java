@@ -49,9 +49,9 @@ final class StalledSyncHandoverTest {
   @CsvSource({
     "the others are fast,              1800,  600, b c,    2, 1",
     "the others were idle,             1800,  600, b c,   -1, 1",
-    "the write is too short,           1800,  599, b c,    2, 0",
-    "a short timeout changes nothing,   300,  599, b c,    2, 0",
-    "a long timeout tolerates more,    6000, 1999, b c,    2, 0",
+    "the write is too short,           1800,  499, b c,    2, 0",
+    "a short timeout changes nothing,   300,  499, b c,    2, 0",
+    "a long timeout tolerates more,    6000, 1899, b c,    2, 0",
     "one other voter is no quorum,     1800, 5000, b,      2, 0",
     "all disks are slow but not in step, 1800, 1900, b c, 2000, 0"
   })
@@ -67,6 +67,8 @@ final class StalledSyncHandoverTest {
     when(current.diskUseNanos()).thenReturn(Duration.ofMillis(write).toNanos());
 
     handover.writing();
+    timers.remove().run();
+    assertEquals(List.of(), handovers, "the whole process may have paused");
     timers.remove().run();
 
     assertEquals(expected, handovers.size(), name);

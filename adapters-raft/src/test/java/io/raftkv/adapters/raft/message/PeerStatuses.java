@@ -40,6 +40,11 @@ public final class PeerStatuses {
         StoreClock.UNKNOWN);
   }
 
+  /** Returns the same report of a node that does not serve, for this reason. */
+  public static PeerStatus unavailable(PeerStatus report, String reason) {
+    return with(report, report.clients(), report.condition(), report.securitySettings(), reason);
+  }
+
   /** Returns the same report with this condition. */
   public static PeerStatus with(PeerStatus report, NodeCondition condition) {
     return with(report, report.clients(), condition, report.securitySettings());
@@ -51,6 +56,15 @@ public final class PeerStatuses {
       AdvertisedAddresses clients,
       @Nullable NodeCondition condition,
       List<String> settings) {
+    return with(report, clients, condition, settings, report.unavailableReason());
+  }
+
+  private static PeerStatus with(
+      PeerStatus report,
+      AdvertisedAddresses clients,
+      @Nullable NodeCondition condition,
+      List<String> settings,
+      String unavailableReason) {
     return new PeerStatus(
         report.nodeId(),
         report.release(),
@@ -66,7 +80,7 @@ public final class PeerStatuses {
         report.appliedIndex(),
         report.configurationIndex(),
         report.members(),
-        report.unavailableReason(),
+        unavailableReason,
         report.samples(),
         report.clockMillis(),
         report.lastLogTerm(),

@@ -17,6 +17,7 @@ import org.apache.ratis.util.TimeDuration;
 final class LogWorkers {
   private final boolean isShard;
   private volatile Runnable loop; // null until the log is open
+  private volatile Thread runner; // null while the loop does not run
 
   /** Only Ratis's loop knows that it must refuse all further tasks, so it must go on. */
   private volatile boolean hasFailed;
@@ -41,10 +42,13 @@ final class LogWorkers {
   private void runUntilIdle(Runnable ratisLoop) {
     if (!hasEnded) {
       hasEnded = true;
+      runner = Thread.currentThread();
       try {
         ratisLoop.run();
       } catch (Idle _) {
         hasEnded = false;
+      } finally {
+        runner = null;
       }
     }
   }
@@ -87,6 +91,10 @@ final class LogWorkers {
       ExecutorService thread,
       Consumer<TimeDuration> onTimeout,
       SegmentedRaftLogWorker worker) {
+    if (Thread.currentThread().equals(worker.hooks.runner)) {
+      thread.shutdown(); // a leader closes its log on this thread when a write fails
+      return;
+    }
     var _ = worker.queue.offer(new WakeUp()); // a worker with a full queue is awake
     ConcurrentUtils.shutdownAndWait(timeout, thread, onTimeout);
   }
