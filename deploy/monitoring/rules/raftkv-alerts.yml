@@ -228,7 +228,7 @@ groups:
       # ClockWrong covers the clocks of members.
       - alert: NodeSick
         expr: >
-          raftkv_alarm{code=~"node_slow|disk_stalled|cut_off|log_blocked"} == 1
+          raftkv_alarm{code=~"node_slow|disk_stalled|log_stalled|cut_off|log_blocked"} == 1
           or (raftkv_alarm{code="clock_wrong"} == 1 unless on (job, instance) raftkv_raft_clock_ahead_seconds)
         for: 5m
         labels:

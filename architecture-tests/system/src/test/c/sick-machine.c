@@ -4,6 +4,7 @@
  *   delay     points to the milliseconds that each sync takes
  *   broken    lets all syncs fail
  *   glitch    lets the next sync fail, which removes the link
+ *   hang      lets syncs wait until this link is gone, except that of a glitch
  *   ahead     points to the seconds by which the wall clock is ahead
  */
 #define _GNU_SOURCE
@@ -28,6 +29,9 @@ static int sick_sync(long call, int file) {
     struct timespec left = {millis / 1000, millis % 1000 * 1000000};
     while (nanosleep(&left, &left) != 0) {
     }
+  }
+  while (readlink(order(path, "hang"), text, 1) > 0 && readlink(order(path, "glitch"), text, 1) < 0) {
+    usleep(10000);
   }
   if (readlink(order(path, "broken"), text, 1) > 0 || unlink(order(path, "glitch")) == 0) {
     errno = EIO;

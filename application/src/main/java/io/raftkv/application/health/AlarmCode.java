@@ -38,6 +38,8 @@ public enum AlarmCode {
   NODE_SLOW("the node is slow", "the node is no longer slow"),
   /** The disk of the node's log completes no write. */
   DISK_STALLED("the disk hangs", "the disk works again"),
+  /** The node takes no writes until it has opened its log again. */
+  LOG_STALLED("the log takes no writes", "the log takes writes again"),
   /** Another member leads, but does not reach this node. */
   CUT_OFF("the leader does not reach the node", "the node is no longer cut off"),
   /** An output of the server's log takes no lines. */

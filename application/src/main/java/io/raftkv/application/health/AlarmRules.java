@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,7 @@ public final class AlarmRules {
   private final Alarms alarms;
   private final Duration noLeaderTimeout;
   private final StallTimer leaderless = new StallTimer(HealthEvaluator.PERIOD.multipliedBy(2));
+  private final StallTimer stalledLog = new StallTimer(HealthEvaluator.PERIOD.multipliedBy(2));
   private long refused;
   private long fullFrom = FULL;
   private boolean isDisarmed;
@@ -252,6 +254,23 @@ public final class AlarmRules {
     alarms.set(
         AlarmCode.DISK_STALLED, why != null && health.isDiskStalled() ? why.message() : null);
     alarms.set(AlarmCode.CUT_OFF, why != null && health.isCutOff() ? why.message() : null);
+  }
+
+  /**
+   * Evaluates whether a log of the node waits for its files. A short recovery is no alarm.
+   *
+   * @param trouble what the log says about that; null if it says nothing
+   */
+  public void stalledLog(boolean isStalled, @Nullable String trouble, long nanoTime) {
+    Duration time = stalledLog.check(isStalled, 0, nanoTime);
+    alarms.set(
+        AlarmCode.LOG_STALLED,
+        time.compareTo(HealthEvaluator.DISK_STALLED) < 0
+            ? null
+            : "this node has taken no writes for "
+                + time.toSeconds()
+                + " s: "
+                + Objects.requireNonNullElse(trouble, "see its log, and check its disk"));
   }
 
   /** Evaluates the result of the {@link SlowNodeRule}. */

@@ -11,8 +11,10 @@ import org.jspecify.annotations.Nullable;
  * @param responding the names of those that do, with this node
  * @param silent the names of those that do not
  * @param leader the member that says that it leads; null if there is none
+ * @param hung the names of those that respond, but say that their disk hangs
  */
-public record Quorum(List<String> responding, List<String> silent, @Nullable String leader) {
+public record Quorum(
+    List<String> responding, List<String> silent, @Nullable String leader, List<String> hung) {
   /** Sorts the voters among the members. */
   public static Quorum of(List<Member> all) {
     List<Member> members = all.stream().filter(Member::voter).toList();
@@ -23,7 +25,11 @@ public record Quorum(List<String> responding, List<String> silent, @Nullable Str
             .filter(member -> member.state().equals(Leadership.LEADER))
             .map(Member::id)
             .findFirst()
-            .orElse(null));
+            .orElse(null),
+        members.stream()
+            .filter(member -> HealthStatus.DISK_STALLED.equals(member.unavailableReason()))
+            .map(Member::id)
+            .toList());
   }
 
   /** Returns whether enough members answer to elect a leader. */
@@ -39,6 +45,12 @@ public record Quorum(List<String> responding, List<String> silent, @Nullable Str
   public String text() {
     if (responding.isEmpty() && silent.isEmpty()) {
       return "this node does not know the members yet";
+    }
+    if (isMajority() && responding.size() - hung.size() < needed()) {
+      return "an election needs the vote of "
+          + names(hung)
+          + ", where the disk hangs"
+          + (silent.isEmpty() ? "" : ", or of " + names(silent) + ", which cannot be reached");
     }
     if (leader != null) {
       return leader + " has said that it leads, but this node does not follow it yet";

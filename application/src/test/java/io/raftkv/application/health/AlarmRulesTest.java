@@ -226,4 +226,13 @@ final class AlarmRulesTest {
     rules.store(store(100), 2, CURE);
     assertTrue(codes().contains("store_full"));
   }
+
+  @Test
+  void noElectionIsPromisedThatNeedsAHungDisk() {
+    Member hung = new Member("n2", "n2:7000", true, "leader", null, null, 0, 0, 0, "disk_stalled");
+
+    assertEquals(
+        "an election needs the vote of n2, where the disk hangs, or of n3, which cannot be reached",
+        Quorum.of(List.of(member("n1", true), hung, member("n3", false))).text());
+  }
 }

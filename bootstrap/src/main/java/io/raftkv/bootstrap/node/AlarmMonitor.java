@@ -7,6 +7,7 @@ import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.api.admin.StoreStatistics;
 import io.raftkv.application.api.auth.AccessControl;
+import io.raftkv.application.group.Group;
 import io.raftkv.application.health.AlarmRules;
 import io.raftkv.application.health.Alarms;
 import io.raftkv.application.health.HealthMonitor;
@@ -153,6 +154,7 @@ final class AlarmMonitor {
     tls.expiresAt().ifPresent(end -> rules.certificate(end, clock.instant()));
     rules.masterKey(encryption.problem());
     rules.health(health.status());
+    checkLogs();
     rules.logOutput(ownsLog ? LogSetup.blockedFor() : Duration.ZERO);
     boolean isSlow = compare();
     NodeCondition evaluated =
@@ -175,6 +177,19 @@ final class AlarmMonitor {
     if (disarm != null) {
       disarm.complete(null);
     }
+  }
+
+  private void checkLogs() {
+    Replication stalled =
+        groups.all().stream()
+            .map(Group::replication)
+            .filter(one -> one.log().unavailableReason() == Refusal.LOG_STALLED)
+            .findFirst()
+            .orElse(null);
+    rules.stalledLog(
+        stalled != null,
+        stalled == null ? null : stalled.participation().trouble(),
+        System.nanoTime());
   }
 
   /** Compares the node with the other members, and returns whether it is slow. */

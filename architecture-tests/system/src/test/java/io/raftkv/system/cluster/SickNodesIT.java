@@ -124,7 +124,19 @@ final class SickNodesIT {
       Await.until(
           timeout.dividedBy(2), "another node leads", () -> others.contains(cluster.leaderNow()));
       writer.awaitAcknowledged(20);
+      cluster.awaitReady(cluster.nodes());
+      assertFalse(broken.log().contains("shutdown timeout"), broken::logTail);
+
+      diskOf(broken).hangAfterFailedSync();
+      Await.until(AGREEMENT, "the alarm", () -> namesStalledLog(others.getFirst()));
+      diskOf(broken).repair();
+      Await.until(AGREEMENT, "the end of the alarm", () -> !namesStalledLog(others.getFirst()));
+      writer.verifyAt(broken);
     }
+  }
+
+  private static boolean namesStalledLog(ClusterNode asked) throws IOException {
+    return asked.client().get("/cluster/nodes").body().contains("has taken no writes for");
   }
 
   @Test

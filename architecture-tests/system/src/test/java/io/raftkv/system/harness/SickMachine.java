@@ -50,6 +50,12 @@ public final class SickMachine {
     return Files.notExists(orders.resolve("glitch"), LinkOption.NOFOLLOW_LINKS);
   }
 
+  /** Lets the next sync fail, and all later ones wait for the repair. */
+  public void hangAfterFailedSync() throws IOException {
+    Files.createSymbolicLink(orders.resolve("hang"), Path.of("yes"));
+    failNextSync(); // which releases one waiting sync
+  }
+
   public void failAllSyncs() throws IOException {
     Files.createSymbolicLink(orders.resolve("broken"), Path.of("yes"));
   }
@@ -60,6 +66,7 @@ public final class SickMachine {
 
   public void repair() throws IOException {
     Files.deleteIfExists(orders.resolve("ahead"));
+    Files.deleteIfExists(orders.resolve("hang"));
     Files.deleteIfExists(orders.resolve("delay"));
     Files.deleteIfExists(orders.resolve("broken"));
   }

@@ -196,6 +196,8 @@ final class MessagesTest {
                 "process.AdviceIT#aCertificateAndAMasterKeyAreRepairedWithoutARestart";
             case NODE_SLOW ->
                 "cluster.SickNodesIT#aSlowLeaderHandsOverAndItsAlarmEndsAfterTheRepair";
+            case LOG_STALLED ->
+                "cluster.SickNodesIT#aLeaderWhoseLogFailsIsReplacedBeforeAnyTimeoutCouldEnd";
             case LOG_BLOCKED -> "cluster.SickNodesIT#aServerWhoseLogNobodyReadsServesAndStops";
             case DISK_STALLED -> "cluster.HungDiskIT#anotherNodeLeadsUntilTheDiskWorksAgain";
             case CUT_OFF -> "cluster.SickNodesIT#aNodeThatTakesNoCallsBlamesItsOwnNetwork";
