@@ -40,7 +40,9 @@ public final class RaftRpcHandler {
       case MessageKinds.VOTE -> {
         var request = MessageKinds.parse(RequestVoteRequestProto.parser(), frame.payload());
         RaftRpcRequestProto header = request.getServerRequest();
-        if (!isRefused(header, request.getCandidateLastEntry(), caller, sink)) {
+        if (!caller.mayGetVote()) {
+          sink.refuse("the candidate has not heard from this node yet");
+        } else if (!isRefused(header, request.getCandidateLastEntry(), sink)) {
           handle(
               header,
               caller,
@@ -54,7 +56,9 @@ public final class RaftRpcHandler {
       case MessageKinds.ELECTION -> {
         var request = MessageKinds.parse(StartLeaderElectionRequestProto.parser(), frame.payload());
         RaftRpcRequestProto header = request.getServerRequest();
-        if (!isRefused(header, request.getLeaderLastEntry(), caller, sink)) {
+        // The leader gets no vote here, so it need not have heard from this node. It asks only
+        // once.
+        if (!isRefused(header, request.getLeaderLastEntry(), sink)) {
           handle(header, caller, sink, replica -> replica.startLeaderElection(request));
         }
       }
@@ -117,13 +121,10 @@ public final class RaftRpcHandler {
   }
 
   /** Refuses the request if its candidate must not get this node's vote. Returns whether it did. */
-  private boolean isRefused(
-      RaftRpcRequestProto header, TermIndexProto end, Caller caller, ResponseSink sink) {
+  private boolean isRefused(RaftRpcRequestProto header, TermIndexProto end, ResponseSink sink) {
     String rejectionReason =
-        !caller.mayGetVote()
-            ? "the candidate has not heard from this node yet"
-            : groups.objectionToVote(
-                ProtoUtils.toRaftGroupId(header.getRaftGroupId()), TermIndex.valueOf(end));
+        groups.objectionToVote(
+            ProtoUtils.toRaftGroupId(header.getRaftGroupId()), TermIndex.valueOf(end));
     if (rejectionReason != null) {
       sink.refuse(rejectionReason); // the candidate treats this like a node that does not respond
     }

@@ -6,10 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.never;
+import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 import static org.mockito.Mockito.withSettings;
 
+import io.raftkv.adapters.raft.link.Frame;
 import io.raftkv.adapters.raft.log.StoredEntries;
+import io.raftkv.adapters.raft.message.MessageKinds;
 import io.raftkv.adapters.raft.options.TestMemory;
 import io.raftkv.adapters.raft.peer.PeerPair;
 import io.raftkv.adapters.raft.peer.legacy.LegacyGrpcChannel;
@@ -39,6 +43,8 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
@@ -350,5 +356,33 @@ final class RaftRpcHandlerTest {
     assertFalse(second.isDone());
     appliedIndex.set(1);
     second.get(SECONDS, TimeUnit.SECONDS);
+  }
+
+  @Test
+  void aNodeThatHasNotHeardFromThisOneGetsNoVoteButMayHandOverToIt() throws IOException {
+    var stranger = new TimelineCheck.Caller(null, false, false);
+    RaftRpcRequestProto header =
+        RaftRpcRequestProto.newBuilder()
+            .setRequestorId(ByteString.copyFromUtf8("n1"))
+            .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(GROUP.toByteString()))
+            .build();
+    var vote = RequestVoteRequestProto.newBuilder().setServerRequest(header).build();
+    var handover = StartLeaderElectionRequestProto.newBuilder().setServerRequest(header).build();
+    when(server.startLeaderElection(any()))
+        .thenReturn(StartLeaderElectionReplyProto.getDefaultInstance());
+    RaftRpcHandler handler = new RaftRpcHandler(groups);
+
+    handler.handle(frame(MessageKinds.VOTE, vote.toByteArray()), stranger, mock());
+    handler.handle(frame(MessageKinds.ELECTION, handover.toByteArray()), stranger, mock());
+
+    verify(server, never()).requestVote(any());
+    verify(server).startLeaderElection(handover);
+  }
+
+  private static Frame frame(byte kind, byte[] payload) {
+    Frame frame = mock();
+    when(frame.kind()).thenReturn(kind);
+    when(frame.payload()).thenReturn(payload);
+    return frame;
   }
 }
