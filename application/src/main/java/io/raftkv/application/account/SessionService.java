@@ -79,9 +79,10 @@ public final class SessionService implements Sessions {
 
   private CompletableFuture<AccountReply<Session>> login(
       @Nullable Refusal refusal, Origin origin, String name, String password, boolean isRenewable) {
-    return refusal == null
+    Refusal why = refusal == null && !authStore.knowsTime() ? Refusal.RECOVERING : refusal;
+    return why == null
         ? checkLogin(origin, name, password, isRenewable)
-        : CompletableFuture.completedFuture(new AccountReply.Unavailable<>(refusal));
+        : CompletableFuture.completedFuture(new AccountReply.Unavailable<>(why));
   }
 
   /**
@@ -134,7 +135,7 @@ public final class SessionService implements Sessions {
     limiter.succeeded(name, origin);
     observer.attempt(Method.PASSWORD, Outcome.SUCCESS);
     authStore.audit().record(name, "password", origin, LOGIN, "", Verdict.ALLOWED, "");
-    return session(user, user.epoch(), isRenewable);
+    return new AccountReply.Done<>(session(user, user.epoch(), isRenewable));
   }
 
   /** Returns why the login failed, for the audit log only. */
@@ -151,10 +152,7 @@ public final class SessionService implements Sessions {
   }
 
   /** Issues a token that becomes invalid together with the other tokens of this epoch. */
-  private AccountReply<Session> session(User user, long epoch, boolean isRenewable) {
-    if (!authStore.knowsTime()) {
-      return new AccountReply.Unavailable<>(Refusal.RECOVERING);
-    }
+  private Session session(User user, long epoch, boolean isRenewable) {
     long issued = clock.millis() / 1000 * 1000;
     long expires = issued + Math.max(1, tokenLife.toSeconds()) * 1000;
     String token =
@@ -168,7 +166,7 @@ public final class SessionService implements Sessions {
                 issued,
                 expires,
                 isRenewable));
-    return new AccountReply.Done<>(new Session(token, expires, user));
+    return new Session(token, expires, user);
   }
 
   /**
@@ -186,10 +184,13 @@ public final class SessionService implements Sessions {
     return authStore.fresh(
         caller,
         _ -> {
+          if (!authStore.knowsTime()) {
+            return new AccountReply.Unavailable<>(Refusal.RECOVERING);
+          }
           User user = authStore.now().user(caller.principal().userId());
           return user == null
               ? new AccountReply.Denied<>(Denial.NO_USER)
-              : session(user, token.epoch(), false);
+              : new AccountReply.Done<>(session(user, token.epoch(), false));
         });
   }
 
