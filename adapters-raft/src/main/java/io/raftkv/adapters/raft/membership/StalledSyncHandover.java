@@ -58,7 +58,7 @@ public final class StalledSyncHandover {
     }
   }
 
-  /** It takes two checks, since a write that has only paused with the process ends at once. */
+  /** Hands over at the second check, since a write that paused with the process ends at once. */
   private void check(boolean wasOutrun) {
     Replica replica = current.get();
     long nanos = current.diskUseNanos();

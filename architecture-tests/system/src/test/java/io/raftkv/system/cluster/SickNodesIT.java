@@ -109,7 +109,6 @@ final class SickNodesIT {
     }
   }
 
-  /** Without its report, the leader would recover and win again before any timeout ends. */
   @Test
   void aLeaderWhoseLogFailsIsReplacedBeforeAnyTimeoutCouldEnd() throws Exception {
     Duration timeout = Duration.ofSeconds(20);

@@ -168,6 +168,11 @@ final class ConsoleEditorIT {
     browser.awaitNoText("is unfinished");
     assertEquals("old", user.value("undo/a"));
     assertEquals("later", user.value("undo/b"));
+
+    browser.advanceClock(Duration.ofDays(1)); // a duration goes by the store's time
+    browser.fill("Since", "1ms");
+    browser.press("Compare");
+    browser.awaitText("0 deleted, 0 changed, 0 created");
   }
 
   @Test
