@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Format: https://github.com/etcd-io/bbolt, version 2. Numbers have the byte order of the
  * machine that wrote the file, which is little-endian on all that etcd supports. The first two
- * pages describe the file, and are written in turn. The newer one names the root of a tree with the
- * buckets, and each bucket is a tree.
+ * pages describe the file, and are written in turn. The newer sound one names the root of a tree
+ * with the buckets, and each bucket is a tree.
  */
 public final class BoltReader {
   /** The size of the hash that follows the database in a snapshot. */
@@ -26,6 +26,8 @@ public final class BoltReader {
   private static final int MAGIC = 0xED0CDAED;
   private static final int VERSION = 2;
   private static final int META_BYTES = 56;
+  private static final int VERSION_AT = Page.HEADER + 4;
+  private static final int PAGE_BYTES_AT = Page.HEADER + 8;
   private static final int ROOT_AT = Page.HEADER + 16;
   private static final int TRANSACTION_AT = Page.HEADER + 48;
   private static final int PAGE_BYTES_MIN = 1024;
@@ -48,26 +50,51 @@ public final class BoltReader {
   public BoltReader(FileChannel file, long bytes) throws IOException {
     this.file = file;
     this.bytes = bytes;
-    ByteBuffer meta = bytes(0, Page.HEADER + META_BYTES + Long.BYTES);
-    meta.position(Page.HEADER);
-    if (meta.getInt() != MAGIC) {
-      throw new DamagedFileException("it is not a database of etcd");
+    ByteBuffer first = meta(0);
+    ByteBuffer second = isSound(first) ? meta(first.getInt(PAGE_BYTES_AT)) : findSecondMeta();
+    if (second == null) {
+      throw new DamagedFileException(damageOf(first));
     }
-    int version = meta.getInt();
-    if (version != VERSION) {
-      throw new DamagedFileException("it has the unknown format " + version + " of bbolt");
-    }
-    pageBytes = meta.getInt();
-    if (checksum(meta) != meta.getLong(Page.HEADER + META_BYTES)
-        || pageBytes < PAGE_BYTES_MIN
-        || pageBytes > PAGE_BYTES_MAX) {
-      throw new DamagedFileException("its first page is damaged");
-    }
-    ByteBuffer second = bytes(pageBytes, meta.limit());
     boolean isNewer =
-        checksum(second) == second.getLong(Page.HEADER + META_BYTES)
-            && second.getLong(TRANSACTION_AT) > meta.getLong(TRANSACTION_AT);
-    root = (isNewer ? second : meta).getLong(ROOT_AT);
+        !isSound(first)
+            || (isSound(second) && second.getLong(TRANSACTION_AT) > first.getLong(TRANSACTION_AT));
+    ByteBuffer newest = isNewer ? second : first;
+    pageBytes = newest.getInt(PAGE_BYTES_AT);
+    root = newest.getLong(ROOT_AT);
+  }
+
+  private ByteBuffer meta(long offset) throws IOException {
+    return bytes(offset, Page.HEADER + META_BYTES + Long.BYTES);
+  }
+
+  /** Tries each size of pages, as bbolt does, since the first page no longer tells it. */
+  private @Nullable ByteBuffer findSecondMeta() throws IOException {
+    for (int size = PAGE_BYTES_MIN; size <= Math.min(PAGE_BYTES_MAX, bytes / 2); size *= 2) {
+      ByteBuffer meta = meta(size);
+      if (isSound(meta) && meta.getInt(PAGE_BYTES_AT) == size) {
+        return meta;
+      }
+    }
+    return null;
+  }
+
+  private static boolean isSound(ByteBuffer meta) {
+    int size = meta.getInt(PAGE_BYTES_AT);
+    return meta.getInt(Page.HEADER) == MAGIC
+        && meta.getInt(VERSION_AT) == VERSION
+        && checksum(meta) == meta.getLong(Page.HEADER + META_BYTES)
+        && size >= PAGE_BYTES_MIN
+        && size <= PAGE_BYTES_MAX;
+  }
+
+  private static String damageOf(ByteBuffer meta) {
+    if (meta.getInt(Page.HEADER) != MAGIC) {
+      return "it is not a database of etcd";
+    }
+    int version = meta.getInt(VERSION_AT);
+    return version == VERSION
+        ? "its first page is damaged"
+        : "it has the unknown format " + version + " of bbolt";
   }
 
   private static long checksum(ByteBuffer meta) {

@@ -7,6 +7,7 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 
 /** A small file of bbolt with one bucket, built page by page so that a test can make it wrong. */
 final class BoltBytes {
@@ -60,6 +61,17 @@ final class BoltBytes {
 
   byte[] bytes() {
     return withChecksum(bytes.array());
+  }
+
+  /** Returns a file whose first page is torn, and whose second one describes it. */
+  static byte[] withSecondPage() {
+    BoltBytes file = new BoltBytes(4).leaf(ROOT, 0, 1, 7, 0);
+    byte[] bytes = file.bytes.array();
+    System.arraycopy(bytes, PAGE_BYTES, bytes, 3 * PAGE_BYTES, PAGE_BYTES);
+    file.bytes.putLong(3 * PAGE_BYTES, 3).putLong(Page.HEADER + 16, 3);
+    System.arraycopy(withChecksum(bytes), 0, bytes, PAGE_BYTES, PAGE_BYTES);
+    Arrays.fill(bytes, 0, PAGE_BYTES, (byte) 0);
+    return bytes;
   }
 
   /** Corrects the checksum of the first page. */

@@ -5,11 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.testkit.fuzz.Allocations;
+import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Files that name the same bytes many times, so that reading them would hardly end. */
+/** Damaged files. Some name the same bytes many times, so that reading them would hardly end. */
 final class BoltReaderTest {
   @TempDir private Path folder;
 
@@ -18,6 +19,15 @@ final class BoltReaderTest {
     Exception refusal =
         assertThrows(DamagedFileException.class, () -> BoltBytes.read(file.bytes(), path));
     assertEquals(reason, refusal.getMessage());
+  }
+
+  @Test
+  void theSecondPageStandsInForADamagedFirstOne() throws IOException {
+    Path path = folder.resolve("bolt.db");
+    byte[] bytes = BoltBytes.withSecondPage();
+    assertEquals(8, BoltBytes.read(bytes, path));
+    bytes[1024 + Page.HEADER + 20] ^= 1;
+    assertThrows(DamagedFileException.class, () -> BoltBytes.read(bytes, path));
   }
 
   /** Each level doubles the paths to the leaf, although no path leads in a circle. */
