@@ -21,6 +21,8 @@ MISTAKES ?=
 PARALLEL ?= 2
 # The most pairs of files in each of the two parts of test-damage. All pairs take about three hours.
 PAIRS ?= 1000000
+# The number of seeds of test-swaps.
+SWAPS ?= 100
 CHAOS = ChaosIT
 SEEDED = $(MVN) -q test -am -Draftkv.quiet=false -Dsurefire.failIfNoSpecifiedTests=false -Djunit.jupiter.execution.timeout.default=24h
 
@@ -29,7 +31,7 @@ SEEDED = $(MVN) -q test -am -Draftkv.quiet=false -Dsurefire.failIfNoSpecifiedTes
 	bench-grpc bench-grpc-quick bench-etcd bench-etcd-quick bench-goals bench-goals-quick test-coverage \
 	test-operations certs raft-cluster raft-cluster-stop docker-up docker-down dist packages lint verify fix clean \
 	build-server build-cli install test-race release test-etcd-suites test-mutations test-damage \
-	bench-sick-nodes
+	bench-sick-nodes test-swaps
 
 build:              ## build bin/kvstore, bin/kvcli and bin/raftkv, if a source has changed
 	$(MVN) -q -Prun -Draftkv.flags=--version
@@ -91,6 +93,11 @@ test-upgrade:       ## build an earlier commit, and upgrade its cluster with sha
 	$(MVN) -q verify -pl architecture-tests/system -am -Dtest=none -Dit.test=UpgradeIT \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
 	  $(if $(FROM),-Draftkv.upgrade.from=$(FROM))
+test-swaps:         ## swap etcd 3.4 to 3.7 after seeded lives and ends: SWAPS=100 SEED=n; see docs/hacking.md
+	etcds=$$(.ci/older-etcds "$${XDG_CACHE_HOME:-$$HOME/.cache}/raftkv") && SWAPPED_ETCDS=$$etcds \
+	$(MVN) -q verify -pl architecture-tests/system -am -Dtest=none -Dit.test=SeededSwapIT -Draftkv.quiet=false \
+	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
+	  -Draftkv.swaps=$(SWAPS) -Draftkv.swaps.parallel=$(PARALLEL) $(if $(SEED),-Draftkv.seed=$(SEED))
 test-etcd-suites: dist  ## run etcd's own suites against bin/etcd, as root: SUITE=e2e TESTS=pattern
 	.ci/etcd-suites $(DIST)/bin/etcd "$$SUITE" "$$TESTS"
 soak:               ## test random power losses and kills for longer; a failure prints its seed

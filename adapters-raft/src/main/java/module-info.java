@@ -9,6 +9,7 @@ module io.raftkv.adapters.raft {
   exports io.raftkv.adapters.raft;
   exports io.raftkv.adapters.raft.network;
   exports io.raftkv.adapters.raft.options;
+  exports io.raftkv.adapters.raft.swap;
 
   provides org.apache.ratis.metrics.MetricRegistries with
       io.raftkv.adapters.raft.replica.RatisMeasurements;

@@ -101,6 +101,8 @@ module io.raftkv.application {
       io.raftkv.testkit;
   exports io.raftkv.application.shard.host to
       io.raftkv.bootstrap;
+  exports io.raftkv.application.txn to
+      io.raftkv.bootstrap.tools;
   exports io.raftkv.application.watch to
       io.raftkv.bootstrap,
       io.raftkv.testkit;

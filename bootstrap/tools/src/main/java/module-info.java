@@ -4,12 +4,15 @@ module io.raftkv.bootstrap.tools {
   requires HdrHistogram;
   requires com.fasterxml.jackson.core;
   requires info.picocli;
+  requires io.raftkv.adapters.grpc.etcd;
   requires io.raftkv.adapters.raft;
   requires io.raftkv.adapters.storage;
   requires io.raftkv.bolt;
+  requires io.raftkv.bootstrap.access;
   requires transitive io.raftkv.bootstrap.config;
   requires io.raftkv.protocol.etcd;
   requires io.raftkv.terminal;
+  requires java.net.http;
   requires jdk.management;
   requires static transitive org.jspecify;
 

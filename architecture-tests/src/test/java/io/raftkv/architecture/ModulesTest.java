@@ -61,9 +61,11 @@ final class ModulesTest {
           Map.entry(
               "bootstrap.tools",
               Set.of(
+                  "adapters.grpc.etcd",
                   "adapters.raft",
                   "adapters.storage",
                   "bolt",
+                  "bootstrap.access",
                   "bootstrap.config",
                   "protocol.etcd",
                   "terminal")),

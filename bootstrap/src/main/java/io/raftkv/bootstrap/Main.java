@@ -15,6 +15,7 @@ import io.raftkv.bootstrap.etcd.EtcdDataFlags;
 import io.raftkv.bootstrap.etcd.GatewayFlags;
 import io.raftkv.bootstrap.logging.LogSetup;
 import io.raftkv.bootstrap.node.Node;
+import io.raftkv.bootstrap.node.PeerOptions;
 import io.raftkv.bootstrap.tools.EtcdStart;
 import io.raftkv.bootstrap.tools.Tools;
 import io.raftkv.bootstrap.wiring.NodeComponent;
@@ -28,7 +29,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.logging.log4j.LogManager;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The entry point of the server, and of the offline tools if the first argument names one. Exit
@@ -144,16 +147,20 @@ public final class Main {
     exceptionPolicy.starting(data);
     AtomicBoolean ending = new AtomicBoolean(); // set by the thread that ends the process
     try {
+      AtomicReference<@Nullable Node> created = new AtomicReference<>();
+      // Registered first, because a swap or the reading of a log may take minutes.
+      Runtime.getRuntime()
+          .addShutdownHook(new Thread(() -> stop(created.get(), ending), "raftkv-stop"));
       EtcdStart folder =
-          new EtcdStart(configuration, flags, LogManager.getLogger(Main.class)::warn);
+          new EtcdStart(
+              configuration, flags, PeerOptions::swap, LogManager.getLogger(Main.class)::warn);
       String unprepared = folder.prepare(asEtcd);
-      if (unprepared != null) {
+      if (unprepared != null && ending.compareAndSet(false, true)) {
         exceptionPolicy.cannotStart(unprepared, CANNOT_RUN);
       }
       String advice = folder.advice();
       Node node = NodeComponent.createNode(folder.configuration());
-      // Registered before the start, because the start may read a log for minutes.
-      Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node, ending), "raftkv-stop"));
+      created.set(node);
       node.guardHeap(exceptionPolicy);
       String reason = node.start(advice);
       if (reason != null && ending.compareAndSet(false, true)) {
@@ -206,9 +213,11 @@ public final class Main {
    * Stops the node and exits with 0. A JVM that a signal ends exits with 143, although it did as it
    * was told.
    */
-  private static void stop(Node node, AtomicBoolean ending) {
+  private static void stop(@Nullable Node node, AtomicBoolean ending) {
     if (ending.compareAndSet(false, true)) {
-      node.stop();
+      if (node != null) {
+        node.stop();
+      }
       LogSetup.close();
       Runtime.getRuntime().halt(0);
     }

@@ -22,6 +22,7 @@ import io.raftkv.adapters.raft.replica.Replica;
 import io.raftkv.adapters.raft.rpc.PeerHandler;
 import io.raftkv.adapters.raft.rpc.PeerLoss;
 import io.raftkv.adapters.raft.rpc.TimelineCheck.Caller;
+import io.raftkv.adapters.raft.swap.SwapCompletion;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
 import io.raftkv.application.port.log.SnapshotStore;
@@ -53,6 +54,7 @@ final class PeerRequestHandler implements PeerHandler {
   private final PeerShardTransport shardTransport;
   private final RaftThreads threads;
   private final EarlyElection election;
+  private final SwapCompletion swap;
 
   PeerRequestHandler(
       LocalIdentity identity,
@@ -71,7 +73,8 @@ final class PeerRequestHandler implements PeerHandler {
       VoteLimit limit,
       PeerShardTransport shardTransport,
       RaftThreads threads,
-      EarlyElection election) {
+      EarlyElection election,
+      SwapCompletion swap) {
     this.identity = identity;
     this.serving = serving;
     this.current = current;
@@ -89,6 +92,7 @@ final class PeerRequestHandler implements PeerHandler {
     this.shardTransport = shardTransport;
     this.threads = threads;
     this.election = election;
+    this.swap = swap;
   }
 
   @Override
@@ -105,6 +109,7 @@ final class PeerRequestHandler implements PeerHandler {
   public CompletableFuture<PeerMessage> handle(PeerMessage request, Caller caller) {
     return switch (request) {
       case PeerMessage.Report(PeerStatus report) -> completed(handleReport(report, caller));
+      case PeerMessage.Swap status -> completed(swap.answer(status));
       case PeerMessage.Prepare join ->
           inBackground(() -> new PeerMessage.Prepared(joinHandler.prepare(join, caller)));
       case PeerMessage.ShardCall _ when caller.isForeign() ->

@@ -44,6 +44,8 @@ import io.raftkv.adapters.raft.replica.AppliedIndex;
 import io.raftkv.adapters.raft.replica.Replica;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import io.raftkv.adapters.raft.replica.ReplicaPorts;
+import io.raftkv.adapters.raft.swap.Seed;
+import io.raftkv.adapters.raft.swap.SwapCompletion;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.SnapshotReply;
@@ -127,6 +129,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   private final RegisteredNodes registered;
   private final PreferenceHandover preference;
   private final RaftClusterAdmin cluster;
+  private final SwapCompletion swap;
   private volatile long releasedIndex = -1;
 
   /**
@@ -273,6 +276,8 @@ public final class RaftGroup implements ReplicatedLog, Replication {
             events.elections(),
             snapshots,
             applied);
+    Seed seed = options.isFirst() ? Seed.parse(network.origin()) : null;
+    swap = new SwapCompletion(seed, identity, joinState, serving, current, peers, changes, threads);
     network
         .groups()
         .add(
@@ -295,7 +300,8 @@ public final class RaftGroup implements ReplicatedLog, Replication {
                 network.shardTransport(),
                 threads,
                 new EarlyElection(
-                    options.group(), node.nodeId(), current, threads, options.heartbeatTimeout())));
+                    options.group(), node.nodeId(), current, threads, options.heartbeatTimeout()),
+                swap));
   }
 
   @Override
@@ -419,6 +425,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     for (int i = 0; options.isFirst() && i < EARLY_EXCHANGES; i++) {
       threads.after(EARLY_PERIOD.multipliedBy(i), gossip::pollAll);
     }
+    swap.tick();
     // Ratis sends heartbeats after half of the timeout. Shards send theirs a little earlier, many
     // with one wake-up of each node, and even while no virtual thread gets to run.
     long slots = options.heartbeatTimeout().dividedBy(2).minusMillis(1).dividedBy(RaftThreads.SLOT);
@@ -506,6 +513,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     addressUpdater.tick();
     memberList.tick();
     registered.tick();
+    swap.tick();
     metricsPoller.compareFollowers();
   }
 

@@ -95,6 +95,16 @@ public final class EtcdDatabase implements Closeable {
     return values.reversed();
   }
 
+  /** Returns all keys of a small bucket. */
+  public List<ByteString> keys(String bucket) throws IOException {
+    List<ByteString> keys = new ArrayList<>();
+    BoltCursor cursor = backwards(bucket);
+    for (var next = cursor.next(); next != null; next = cursor.next()) {
+      keys.add(ByteString.copyFrom(next.key()));
+    }
+    return keys;
+  }
+
   /**
    * Returns the number in the first eight bytes of a value, or in all of a shorter one; 0 if there
    * is no such key.

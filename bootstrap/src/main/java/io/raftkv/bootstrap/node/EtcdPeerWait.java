@@ -4,13 +4,11 @@ import io.raftkv.adapters.raft.network.EtcdProbe;
 import io.raftkv.adapters.raft.network.EtcdProbe.Answer;
 import io.raftkv.adapters.storage.directory.ConversionMark;
 import io.raftkv.adapters.storage.directory.EtcdPeers;
-import io.raftkv.application.syntax.PeerSocket;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -68,14 +66,12 @@ final class EtcdPeerWait {
   static List<String> reasons(EtcdPeers peers, boolean isAlone, Function<String, Answer> ask) {
     List<String> reasons = new ArrayList<>();
     for (String address : peers.all()) {
-      String peer =
-          "the peer at " + Objects.requireNonNullElse(PeerSocket.pathOf(address), address);
       Answer answer = ask.apply(address);
       if (answer == Answer.YES) {
-        reasons.add(peer + " still runs etcd; stop it, or swap its program");
+        reasons.add(EtcdProbe.stillRunsAt(address));
       } else if (answer == Answer.UNKNOWN && isAlone && peers.members().contains(address)) {
         reasons.add(
-            peer
+            EtcdProbe.describe(address)
                 + " does not answer, and may still run etcd; check the network and the peer TLS. If it is"
                 + " gone for good, start bin/etcd once with --force-new-cluster, or run raftkv"
                 + " convert again with only this node in --initial-cluster");

@@ -3,15 +3,11 @@ package io.raftkv.bootstrap.node;
 import dagger.Lazy;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.adapters.raft.RaftGroup;
-import io.raftkv.adapters.raft.network.EtcdProbe;
 import io.raftkv.adapters.raft.network.PeerDebugTransport;
 import io.raftkv.adapters.raft.network.PeerNetwork;
 import io.raftkv.adapters.raft.network.PeerShardTransport;
 import io.raftkv.adapters.raft.options.BatchLimits;
-import io.raftkv.adapters.raft.options.NetworkOptions;
 import io.raftkv.adapters.raft.options.PeerObserver;
-import io.raftkv.adapters.raft.options.PeerTls;
-import io.raftkv.adapters.raft.options.RaftMemory;
 import io.raftkv.adapters.raft.options.RaftOptions;
 import io.raftkv.adapters.raft.options.StartMode;
 import io.raftkv.adapters.storage.cache.NoPointReadCache;
@@ -56,13 +52,10 @@ import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.EtcdSettings;
 import io.raftkv.bootstrap.config.HeapBudget;
 import io.raftkv.bootstrap.config.HeapBudget.Buffer;
-import io.raftkv.bootstrap.config.HostPort;
 import io.raftkv.bootstrap.config.MemberSettings;
 import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.ShardSettings;
-import io.raftkv.bootstrap.config.TlsSettings;
-import io.raftkv.bootstrap.config.TransitionSettings;
 import io.raftkv.bootstrap.health.CpuShortage;
 import io.raftkv.bootstrap.limits.ConnectionMonitor;
 import io.raftkv.bootstrap.logging.Log4jServerLog;
@@ -75,12 +68,10 @@ import io.raftkv.bootstrap.metrics.WatchMeters;
 import io.raftkv.bootstrap.startup.HeapGuard;
 import io.raftkv.bootstrap.tls.CallerAddresses;
 import io.raftkv.bootstrap.tls.NodeCertificates;
-import io.raftkv.bootstrap.tls.NodeTls;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.mvcc.Retention;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -129,7 +120,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
   private final LogActivity activity;
   private final Lazy<ClusterLoad> load;
   private final ConnectionMonitor connections;
-  private final NodeCertificates tls;
+  private final PeerOptions peerOptions;
   private final Lazy<MemberSecurity> security;
   private final Environment environment;
   private final StoreClock clock;
@@ -182,7 +173,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
     this.activity = account.log();
     this.load = load;
     this.connections = connections;
-    this.tls = tls;
+    this.peerOptions = new PeerOptions(configuration, tls, heap);
     this.security = security;
     this.environment = environment;
     this.clock = clock;
@@ -513,27 +504,9 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
             turns));
   }
 
-  /** Works as {@link EtcdPeerWait#await}. etcd counts with any certificate, so all are trusted. */
+  /** Works as {@link EtcdPeerWait#await}. */
   boolean awaitEndOfEtcd(BooleanSupplier isStopping) {
-    Supplier<EtcdProbe> probe =
-        () ->
-            new EtcdProbe(
-                tls.peers().map(NodeTls::trustAllContext).orElse(null),
-                tls.peers().map(this::peerTls).map(PeerTls::source).orElse(null),
-                Duration.ofSeconds(2));
-    return EtcdPeerWait.await(configuration, directory.seedMark(), probe, isStopping);
-  }
-
-  private PeerTls peerTls(NodeTls own) {
-    HostPort address = configuration.value(Settings.RAFT_ADDR);
-    boolean binds = configuration.value(TlsSettings.PEER_BIND_SOURCE) && address.isLiteral();
-    return new PeerTls(
-        own.peerKeys(),
-        own.peerTrust(
-            new CallerAddresses(
-                () -> security.get().checksAddresses(), () -> security.get().hosts())),
-        TransitionSettings.allowsPlainPeers(configuration),
-        binds ? new InetSocketAddress(address.host(), 0).getAddress() : null);
+    return EtcdPeerWait.await(configuration, directory.seedMark(), peerOptions::probe, isStopping);
   }
 
   /** Returns the transport for the files of bug reports; null if the node runs alone. */
@@ -544,25 +517,14 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
   private PeerNetwork network() {
     PeerNetwork known = network;
     if (known == null) {
-      HostPort address = configuration.value(Settings.RAFT_ADDR);
+      CallerAddresses callers =
+          new CallerAddresses(() -> security.get().checksAddresses(), () -> security.get().hosts());
       known =
           new PeerNetwork(
-              new NetworkOptions(
-                  configuration.value(Settings.NODE_ID),
-                  NodeVersion.current(),
-                  address.toString(),
-                  MemberSettings.listenAddresses(configuration).stream()
-                      .map(at -> InetSocketAddress.createUnresolved(at.host(), at.port()))
-                      .toList(),
-                  tls.peers().map(this::peerTls).orElse(null),
-                  () -> security.get().reported(),
-                  new RaftMemory(
-                      limitOf(Buffer.ENTRIES),
-                      heap.limit(Buffer.CACHED_ENTRIES),
-                      heap.limit(Buffer.LOG_INDEXES),
-                      heap.limit(Buffer.UNSENT),
-                      (int) heap.limit(Buffer.TRANSFERS))),
+              peerOptions.network(
+                  callers, () -> security.get().reported(), limitOf(Buffer.ENTRIES)),
               condition::latest);
+      known.setOrigin(directory.mark().origin());
       connections.add("peer", known.peers());
       network = known;
     }

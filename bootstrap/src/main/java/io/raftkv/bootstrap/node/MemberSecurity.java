@@ -102,7 +102,7 @@ public final class MemberSecurity implements SecurityGate {
   private void setCheckable(boolean checkable) {
     isCheckable = checkable;
     if (!checkable
-        && verifiesPeers()
+        && verifiesPeers(configuration)
         && configuration.value(TlsSettings.PEER_CHECK_ADDRESS).isEmpty()) {
       LOG.warn(
           "the addresses of calling nodes are not checked, since this cluster was created without"
@@ -111,7 +111,7 @@ public final class MemberSecurity implements SecurityGate {
     }
   }
 
-  private boolean verifiesPeers() {
+  private static boolean verifiesPeers(Configuration configuration) {
     return TlsSettings.requiresPeerTls(configuration)
         && !configuration.value(TlsSettings.PEER_SELF_SIGNED)
         && !TlsSettings.trustsSystemCas(configuration);
@@ -126,6 +126,17 @@ public final class MemberSecurity implements SecurityGate {
 
   /** Returns whether a calling node's certificate must name its address. */
   boolean checksAddresses() {
+    return checksAddresses(configuration, isCheckable, isPending);
+  }
+
+  /** Works as {@link #checksAddresses()} for a member with a new folder. */
+  static boolean checksAddressesAtFirst(Configuration configuration) {
+    return checksAddresses(
+        configuration, configuration.isSet(TlsSettings.PEER_CHECK_ADDRESS), true);
+  }
+
+  private static boolean checksAddresses(
+      Configuration configuration, boolean isCheckable, boolean isPending) {
     // A joining node learns of its cluster only by being called.
     boolean joins =
         isPending
@@ -133,7 +144,11 @@ public final class MemberSecurity implements SecurityGate {
                 || !configuration.value(Settings.JOIN_ADDR).isEmpty());
     return configuration
         .value(TlsSettings.PEER_CHECK_ADDRESS)
-        .orElse(isCheckable && !joins && verifiesPeers());
+        .orElse(isCheckable && !joins && verifiesPeers(configuration));
+  }
+
+  static String hostOf(String address) {
+    return address.replaceFirst(":\\d+$", "");
   }
 
   /** Returns the hosts of the present and the initial members. */
@@ -141,7 +156,7 @@ public final class MemberSecurity implements SecurityGate {
     return Stream.concat(
             cluster.lastReported().stream().map(Cluster.Member::address),
             configuration.value(Settings.INITIAL_CLUSTER).values().stream())
-        .map(address -> address.replaceFirst(":\\d+$", ""))
+        .map(MemberSecurity::hostOf)
         .toList();
   }
 

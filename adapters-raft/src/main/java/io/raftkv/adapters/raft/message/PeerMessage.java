@@ -150,6 +150,16 @@ public sealed interface PeerMessage {
   /** Tells a node that it is no longer a member. */
   record Leave(UUID clusterId, String nodeId) implements NodeMessage {}
 
+  /**
+   * Carries a member's report on its swap from etcd, and asks for the receiver's. Nodes before
+   * 1.2.0 refuse that. A reader skips the fields that a later version has added.
+   */
+  record Swap(List<String> fields) implements NodeMessage {
+    public Swap {
+      fields = List.copyOf(fields);
+    }
+  }
+
   /** Confirms a message that needs no response. */
   record Ack() implements NodeMessage {}
 

@@ -87,6 +87,7 @@ final class PeerMessageReader {
           new PeerMessage.Change(uuid(), PeerMessage.ChangeKind.valueOf(text()), text(), text());
       case PeerMessageWriter.CHANGED -> new PeerMessage.Changed(change(in.get()));
       case PeerMessageWriter.LEAVE -> new PeerMessage.Leave(uuid(), text());
+      case PeerMessageWriter.SWAP -> new PeerMessage.Swap(texts());
       case PeerMessageWriter.ACK -> new PeerMessage.Ack();
       case PeerMessageWriter.SHARD_CALL -> new PeerMessage.ShardCall(rest());
       case PeerMessageWriter.SHARD_REPLY -> new PeerMessage.ShardReply(rest());

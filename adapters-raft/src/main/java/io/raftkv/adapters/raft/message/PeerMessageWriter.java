@@ -52,6 +52,7 @@ final class PeerMessageWriter {
   static final int INTRODUCTION = 29;
   static final int FETCH_DEBUG_FILES = 35;
   static final int DEBUG_FILES = 36;
+  static final int SWAP = 37;
   static final int CHANGE_DONE = 1;
   static final int CHANGE_NOT_MEMBER = 2;
   static final int CHANGE_REFUSED = 3;
@@ -192,6 +193,10 @@ final class PeerMessageWriter {
         text(nodeId);
         out.writeLong(index);
         out.writeInt(format);
+      }
+      case PeerMessage.Swap(List<String> fields) -> {
+        out.writeByte(SWAP);
+        texts(fields);
       }
       case PeerMessage.Prepared(String reason) -> {
         out.writeByte(PREPARED);

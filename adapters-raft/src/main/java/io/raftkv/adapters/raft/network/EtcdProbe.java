@@ -2,11 +2,13 @@ package io.raftkv.adapters.raft.network;
 
 import io.raftkv.adapters.raft.link.ProbeSocket;
 import io.raftkv.application.syntax.PeerAddress;
+import io.raftkv.application.syntax.PeerSocket;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
@@ -34,6 +36,16 @@ public record EtcdProbe(@Nullable SSLContext tls, @Nullable InetAddress source, 
 
   private interface Question {
     Answer ask(ProbeSocket socket) throws IOException;
+  }
+
+  /** Returns the name of a peer in messages. */
+  public static String describe(String address) {
+    return "the peer at " + Objects.requireNonNullElse(PeerSocket.pathOf(address), address);
+  }
+
+  /** Returns the warning about a peer that has answered {@link Answer#YES}. */
+  public static String stillRunsAt(String address) {
+    return describe(address) + " still runs etcd; stop it, or swap its program";
   }
 
   /** Asks the peer at {@code host:port}. Blocks. */

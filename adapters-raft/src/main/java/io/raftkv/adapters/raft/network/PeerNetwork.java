@@ -52,6 +52,7 @@ public final class PeerNetwork implements AutoCloseable {
   private volatile @Nullable LocalIdentity first;
   private @Nullable LostWrites lostWrites; // guarded by this
   private volatile AdvertisedAddresses clients = AdvertisedAddresses.NONE;
+  private volatile String origin = "";
   private volatile boolean stopping;
   private volatile boolean closed;
 
@@ -103,6 +104,16 @@ public final class PeerNetwork implements AutoCloseable {
   /** Sets the addresses of further APIs by their names, for the reports of this node. */
   public void servesClientsAt(Map<String, String> others) {
     clients = clients.with(others);
+  }
+
+  /** Sets the origin of the node's conversion from etcd, before its first group is created. */
+  public void setOrigin(String ofConversion) {
+    origin = ofConversion;
+  }
+
+  /** Returns the origin of the node's conversion from etcd; empty if it has none. */
+  public String origin() {
+    return origin;
   }
 
   public AdvertisedAddresses clients() {

@@ -124,6 +124,7 @@ final class PeerMessageTest {
           new PeerMessage.Prepare(ID, "n4", 7, 2),
           new PeerMessage.Introduction(new Timeline(ID, Map.of("n1", ID))),
           new PeerMessage.Prepared(""),
+          new PeerMessage.Swap(List.of("UNDECIDED", "")),
           new PeerMessage.Change(ID, PeerMessage.ChangeKind.TRANSFER, "n3", ""),
           new PeerMessage.Changed(new ChangeReply.Done("n3")),
           new PeerMessage.Changed(new ChangeReply.NotMember("x", List.of("n1", "n2"))),

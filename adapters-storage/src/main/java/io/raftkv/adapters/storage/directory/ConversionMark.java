@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * The file that records a conversion from etcd. It is written before all other files, and again
  * after them.
  *
- * @param index the index of the snapshot that the conversion wrote; 0 until it is complete
+ * @param index the index of the snapshot that the conversion wrote; 0 until it is complete, and
+ *     {@link #JOINS} for a member that takes the state of a running cluster instead
  * @param fingerprint the {@link EtcdFiles#fingerprint} of the same folder at the conversion
  * @param members the addresses of the initial members, by name; empty if the settings name them
  * @param origin tells etcd's cluster from others with the same data; empty in earlier versions
@@ -29,6 +30,8 @@ public record ConversionMark(
     EtcdPeers peers) {
   public static final ConversionMark BEGUN =
       new ConversionMark(0, "", Map.of(), "", false, EtcdPeers.NONE);
+
+  public static final long JOINS = -1;
 
   private static final String MEMBER = "member.";
 
@@ -61,6 +64,10 @@ public record ConversionMark(
 
   public ConversionMark withoutPeers(boolean served) {
     return new ConversionMark(index, fingerprint, members, origin, served, EtcdPeers.NONE);
+  }
+
+  public boolean joins() {
+    return index == JOINS;
   }
 
   public boolean isComplete() {

@@ -254,7 +254,7 @@ public record DataDirectory(
   }
 
   public boolean isConversionInterrupted() {
-    return conversion instanceof Stored.Valid && !mark().isComplete();
+    return conversion instanceof Stored.Valid && !mark().isComplete() && !mark().joins();
   }
 
   /** Works as {@link #mark}, but a later snapshot or a recovery ends the conversion's effect. */

@@ -172,7 +172,7 @@ final class EtcdRecoveryIT {
   }
 
   @Test
-  void aSwapIsRepeatedUntilTheMembersAgreeAndASurvivorForcesANewCluster() throws Exception {
+  void aSwapWaitsForEtcdAndAMajorityAndASurvivorForcesANewCluster() throws Exception {
     m3.flags.add("--wal-dir=" + folder.resolve("wal"));
     for (Member member : all) {
       member.flags.addAll(member.memberOf(all));
@@ -186,10 +186,10 @@ final class EtcdRecoveryIT {
     m1.stop();
     m1.start();
     m1.awaitLine(m2.peerUrl.replace("http://", "") + " still runs etcd");
-    m2.stop();
-    m1.awaitLine("run etcd itself once more").stop();
-
     m3.stop();
+    m2.stop();
+    m1.awaitLine("too few voters have answered");
+    assertEquals(0, m1.process().terminate());
     m3.startEtcd();
     m2.startEtcd();
     m1.startEtcd();
@@ -219,7 +219,7 @@ final class EtcdRecoveryIT {
   }
 
   @Test
-  void aMemberThatIsBehindDoesNotKeepTheOthersFromServing() throws Exception {
+  void aMemberThatIsBehindCountsAndALateOneJoins() throws Exception {
     for (Member member : all) {
       member.flags.addAll(member.memberOf(all));
       member.startEtcd();
@@ -233,11 +233,13 @@ final class EtcdRecoveryIT {
     m2.stop();
     m3.stop();
     m1.start();
-    m1.awaitLine("run etcd itself once more");
+    m1.awaitLine("too few voters have answered");
     m2.start();
-    m3.start();
-    assertEquals("missed", m2.value());
+    assertEquals("missed", m1.value());
     assertTrue(m2.ctl("lease", "grant", "60").contains("granted"));
+    m3.start();
+    assertEquals("missed", m3.value());
+    assertEquals(3, m3.members());
   }
 
   private void assertRestoresOneAfterTheOther() throws Exception {
@@ -278,6 +280,11 @@ final class EtcdRecoveryIT {
     m1.ctl("auth", "enable");
     login.add("--user=root:secret");
     m1.ctl("put", "key", "of etcd");
+    String endpoints = "--endpoints=" + m1.clientUrl;
+    assertEquals(1, ToolRun.of("check-etcd", endpoints).code());
+    ToolRun check = ToolRun.of("check-etcd", endpoints, "--user=root:secret");
+    check.assertSucceeded();
+    assertTrue(check.out().contains("1 key at revision 2"), check.out());
     m1.save();
     m1.stop();
 

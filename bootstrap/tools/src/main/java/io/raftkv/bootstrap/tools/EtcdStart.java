@@ -1,6 +1,9 @@
 package io.raftkv.bootstrap.tools;
 
 import io.raftkv.adapters.raft.OfflineRaftMember;
+import io.raftkv.adapters.raft.swap.FormerMember;
+import io.raftkv.adapters.raft.swap.Seed;
+import io.raftkv.adapters.raft.swap.SwapFolder;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.directory.ConversionMark;
 import io.raftkv.adapters.storage.directory.DataDirectory;
@@ -23,6 +26,7 @@ import io.raftkv.bolt.EtcdDatabase;
 import io.raftkv.bootstrap.config.ConfigException;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.EncryptionSettings;
+import io.raftkv.bootstrap.config.EtcdSettings;
 import io.raftkv.bootstrap.config.MemberSettings;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.etcd.EtcdCommandLine;
@@ -32,6 +36,7 @@ import io.raftkv.bootstrap.tools.convert.StartConversion;
 import io.raftkv.bootstrap.tools.folder.NodeFolders;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.BindException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -45,27 +50,34 @@ import org.jspecify.annotations.Nullable;
  * The work on the data folder at a start with etcd's flags: it finds the node's files, converts
  * those of etcd, and forces a new cluster. Each step can be interrupted and repeated.
  *
- * <p>Files of etcd stay in place until the node has served. So etcd can take over again if the
- * members do not agree. Used once, by one thread.
+ * <p>Files of etcd stay in place until the node has served. So etcd can take over again if the swap
+ * is refused. Used once, by one thread.
  */
 public final class EtcdStart {
   private static final String UNTIL_SERVED =
-      "this member was converted from etcd, and serves once a majority runs RaftKV with the same state."
-          + " Swap the program on all members. If their lines 'state:' differ and none serves, run etcd itself"
-          + " once more on all of them without clients, and swap again. If the others serve, remove this member,"
-          + " wipe it, and add it again";
+      "this member comes from etcd, and serves once a majority of the voters runs RaftKV with its state;"
+          + " swap the program on all members. If the others serve, restart this one";
+
+  /** The part of a member in a swap, which needs the peer port. */
+  @SuppressWarnings("exports") // only the server implements it
+  public interface Swap {
+    /** Blocks until the folder is ready for the node. */
+    void run(Configuration configuration, SwapFolder folder) throws IOException;
+  }
 
   private final MemberFolder folder;
   private final boolean forcesNewCluster;
+  private final Swap swap;
   private final Consumer<String> log;
   private Configuration configuration;
   private boolean usesMemberFolder;
   private boolean hasFilesOfEtcd;
   private boolean asEtcd;
 
-  public EtcdStart(Configuration given, EtcdDataFlags flags, Consumer<String> log) {
+  public EtcdStart(Configuration given, EtcdDataFlags flags, Swap swap, Consumer<String> log) {
     this.folder = new MemberFolder(given.value(Settings.DATA_DIR), flags.walFolder());
     this.forcesNewCluster = flags.forcesNewCluster();
+    this.swap = swap;
     this.log = log;
     this.configuration = given;
   }
@@ -135,11 +147,15 @@ public final class EtcdStart {
       }
       if (forcesNewCluster) {
         forceNewCluster();
+      } else {
+        followConversion();
       }
       return null;
     } catch (ToolException e) {
       return e.text();
     } catch (UnreadableBytesException | UncheckedIOException e) {
+      return String.valueOf(e.getMessage());
+    } catch (BindException e) {
       return String.valueOf(e.getMessage());
     } catch (IOException e) {
       return "the data folder " + folder.root() + " cannot be prepared: " + IoErrors.describe(e);
@@ -178,12 +194,16 @@ public final class EtcdStart {
     }
     hasFilesOfEtcd = true;
     DataDirectory found = new Conversion(data()).found();
-    // Peers may know the node's identity, so a conversion with one stays if it can.
+    ConversionMark mark = found.mark();
     boolean isCurrent =
-        found.mark().isComplete()
-            && found.mark().fingerprint().equals(folder.etcd().fingerprint())
+        (mark.isComplete() || mark.joins())
+            && mark.fingerprint().equals(folder.etcd().fingerprint())
             && !folder.keepsOriginal();
-    if (isCurrent && !forcesNewCluster && found.has(DataDirectory.MEMBER)) {
+    // Peers may know the node's identity, so only a swap with them may replace its conversion.
+    boolean isOfSwap = mark.members().size() > 1 && Seed.parse(mark.origin()) != null;
+    if (isCurrent
+        && !forcesNewCluster
+        && (mark.joins() || (found.has(DataDirectory.MEMBER) && !isOfSwap))) {
       return;
     }
     OfflineMember member = member(found.isConversionInterrupted() ? DataKeys.none() : keys());
@@ -202,18 +222,45 @@ public final class EtcdStart {
     }
   }
 
-  private void convert(OfflineMember member, List<Path> files)
-      throws IOException, UnreadableBytesException {
+  private void convert(OfflineMember member, List<Path> files) throws IOException {
     if (Files.notExists(folder.etcd().database())) {
       throw ToolException.failed(
           folder.etcd().database()
               + " is missing; bring it back, or wipe the member by removing these too: "
               + files);
     }
-    log.accept("converting the data of etcd in " + folder.root() + "; its files are kept");
-    String address =
-        new StartConversion(folder, configuration, forcesNewCluster)
-            .run(member, EncryptionSettings.isEnabled(configuration) ? masters() : null, log);
+    MasterKeys masters = EncryptionSettings.isEnabled(configuration) ? masters() : null;
+    StartConversion conversion =
+        new StartConversion(folder, configuration, forcesNewCluster, member, masters, log);
+    useAddress(conversion.member().address());
+    if (conversion.isAlone()) {
+      var _ = conversion.convert(List.of());
+    } else {
+      swap.run(configuration, conversion);
+    }
+  }
+
+  /**
+   * Takes from a conversion what etcd takes from its data: the member's address, and whether it is
+   * a new member. Installers leave the flags for that out after the first start.
+   */
+  private void followConversion() {
+    DataDirectory found = DataDirectory.read(data());
+    String name = configuration.value(Settings.NODE_ID);
+    String address = found.seedMark().members().get(name);
+    if (found.mark().joins()) {
+      Seed seed = Seed.parse(found.mark().origin());
+      FormerMember listed = seed == null ? null : seed.member(name);
+      address = listed == null ? null : listed.address();
+      configuration = configuration.with(MemberSettings.AWAIT_ADMISSION, "true");
+    }
+    boolean isStored = hasFilesOfEtcd || !configuration.isSet(EtcdSettings.ADVERTISE_PEER_URLS);
+    if (address != null && asEtcd && isStored) {
+      useAddress(address);
+    }
+  }
+
+  private void useAddress(String address) {
     configuration = configuration.with(Settings.RAFT_ADDR, address);
   }
 

@@ -9,6 +9,7 @@ import io.raftkv.bootstrap.tools.backup.ExportCommand;
 import io.raftkv.bootstrap.tools.backup.RestoreCommand;
 import io.raftkv.bootstrap.tools.context.ToolContext;
 import io.raftkv.bootstrap.tools.context.ToolException;
+import io.raftkv.bootstrap.tools.convert.CheckEtcdCommand;
 import io.raftkv.bootstrap.tools.convert.ConvertCommand;
 import io.raftkv.bootstrap.tools.dump.DumpCommand;
 import io.raftkv.bootstrap.tools.folder.MigrateCommand;
@@ -45,8 +46,19 @@ import picocli.CommandLine.Model.OptionSpec;
 public final class Tools {
   private static final Set<String> COMMANDS =
       Set.of(
-          "verify", "restore", "backups", "export", "du", "drill", "dump", "migrate", "recover",
-          "convert", "doctor", "init");
+          "verify",
+          "restore",
+          "backups",
+          "export",
+          "du",
+          "drill",
+          "dump",
+          "migrate",
+          "recover",
+          "convert",
+          "check-etcd",
+          "doctor",
+          "init");
   private static final int WIDTH = 100;
 
   private final ToolContext context;
@@ -90,6 +102,7 @@ public final class Tools {
             .addSubcommand(new MigrateCommand(context))
             .addSubcommand(new RecoverCommand(context))
             .addSubcommand(new ConvertCommand(context))
+            .addSubcommand(new CheckEtcdCommand(context))
             .addSubcommand(new DoctorCommand(context));
     help(line);
     line.setCaseInsensitiveEnumValuesAllowed(true);

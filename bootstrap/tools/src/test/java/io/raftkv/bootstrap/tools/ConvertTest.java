@@ -227,10 +227,9 @@ final class ConvertTest {
 
   @Test
   void writesThatOnlyTheLogHasAreNotLost() throws IOException {
-    assertRefused("has 1 write that", run("killed-3.4", "new"));
-    assertRefused("has 1 write that", run("killed-3.7", "new"));
-    assertRefused("has 1 write that", run("snapshot.db", "killed-3.7"));
-    assertFalse(Files.exists(folder.resolve("new")));
+    assertEquals(12, convert("killed-3.4", "old").view().revision());
+    assertEquals(12, convert("killed-3.7", "new").view().revision());
+    assertRefused("has revision 13, and the source only 12", run("snapshot.db", "killed-3.7"));
     Files.move(folder.resolve("killed-3.7/member"), folder.resolve("away"));
     assertEquals(4, convert("snapshot.db", "killed-3.7").view().keys());
   }
@@ -239,7 +238,7 @@ final class ConvertTest {
   void aLogElsewhereMustBeNamed() throws IOException {
     Path log = Files.move(folder.resolve("killed-3.7/member/wal"), folder.resolve("log"));
     assertRefused("--wal-dir", run("killed-3.7", "new"));
-    assertRefused("has 1 write that", run("killed-3.7", "new", "--wal-dir=" + log));
+    assertEquals(12, convert("killed-3.7", "new", "--wal-dir=" + log).view().revision());
   }
 
   @Test

@@ -6,14 +6,19 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
+import io.raftkv.adapters.raft.swap.Seed;
+import io.raftkv.adapters.raft.swap.SwapFolder;
 import io.raftkv.adapters.storage.offline.restore.Conversion;
 import io.raftkv.bootstrap.config.ConfigException;
 import io.raftkv.bootstrap.config.ConfigOutcome;
 import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.MemberSettings;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.etcd.EtcdCommandLine;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,6 +41,18 @@ final class EtcdStartTest {
   @TempDir private Path folder;
   private final List<String> logged = new ArrayList<>();
 
+  private interface SwapStep {
+    void accept(SwapFolder files) throws IOException;
+  }
+
+  /** Stands for a swap in which the member has the most advanced log. */
+  private SwapStep swap =
+      files -> {
+        if (files.stored() == null) {
+          var _ = files.convert(List.of(files.member()));
+        }
+      };
+
   @BeforeEach
   void unpack() throws IOException {
     ConvertTest.unpackInto(folder);
@@ -50,6 +67,7 @@ final class EtcdStartTest {
     return new EtcdStart(
         assertInstanceOf(ConfigOutcome.Run.class, line.outcome()).configuration(),
         line.data(),
+        (_, files) -> swap.accept(files),
         logged::add);
   }
 
@@ -117,6 +135,49 @@ final class EtcdStartTest {
   }
 
   @Test
+  void aMemberTakesAnotherOnesStateInPlaceOfItsOwn() {
+    var _ = prepared("behind", "--name=m1");
+    List<SwapFolder> ahead = new ArrayList<>();
+    swap = ahead::add;
+    var _ = prepared("ahead", "--name=m2");
+    swap =
+        files -> {
+          assertTrue(ahead.getFirst().position().compareTo(files.position()) > 0);
+          Seed seed = ahead.getFirst().convert(List.of());
+          try (InputStream snapshot = ahead.getFirst().openSnapshot()) {
+            assertTrue(files.adopt(seed, snapshot));
+          }
+          assertEquals(seed, files.stored());
+        };
+    var _ = prepared("behind", "--name=m1");
+    assertTrue(logged.getLast().startsWith("took another member's state: 4-"), logged::toString);
+  }
+
+  @Test
+  void aLateMemberAwaitsItsAdmissionAtEachStartUntilItHasServed() {
+    swap = files -> files.join(files.convert(List.of()));
+    for (int start = 0; start < 2; start++) {
+      Configuration late = prepared("m2").configuration();
+      assertTrue(late.value(MemberSettings.AWAIT_ADMISSION));
+      assertEquals("127.0.0.1:23202", late.value(Settings.RAFT_ADDR).toString());
+      assertNull(ConvertTest.startRejectionReason(data("m2")));
+      swap = _ -> fail("the member has been removed to be added again");
+    }
+    prepared("m2").served();
+    assertFalse(prepared("m2").configuration().value(MemberSettings.AWAIT_ADMISSION));
+  }
+
+  @Test
+  void aConvertedFolderKnowsItsAddress() {
+    String root = folder.resolve("3.7").toString();
+    String[] convert = {
+      "convert", "--from-etcd", root, "--data-dir", root, "--initial-cluster=3.7=a:9"
+    };
+    assertEquals(0, Ended.of(new byte[0], convert).code());
+    assertEquals("a:9", prepared("3.7").configuration().value(Settings.RAFT_ADDR).toString());
+  }
+
+  @Test
   void aRestoredMemberTakesItsNameAndAddressFromTheFlags() throws IOException {
     var _ = prepared("bumped", "--initial-advertise-peer-urls=http://127.0.0.1:9");
     assertEquals(
@@ -126,7 +187,6 @@ final class EtcdStartTest {
 
   @Test
   void aRefusalChangesNothing() throws IOException {
-    assertRefused("has 1 write that", "killed-3.7");
     assertRefused("know it as m1", "m1", "--name=m2");
     Files.delete(folder.resolve("m1/member/snap/db"));
     assertRefused("db is missing", "m1");
@@ -172,6 +232,7 @@ final class EtcdStartTest {
     Path original = Files.copy(database, folder.resolve("copy"));
     var _ = prepared("m1", "--wal-dir=" + wal);
     join("m1");
+    create("m1/member/snap/raftkv/snapshots/snapshot-00000000000000000099.rkv");
     Files.move(wal.resolve(LOG), Files.createDirectory(wal.resolve("etcd")).resolve(LOG));
     prepared("m1", "--wal-dir=" + wal).served();
     assertEquals(List.of(), logged);

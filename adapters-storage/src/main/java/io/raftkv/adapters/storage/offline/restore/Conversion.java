@@ -12,15 +12,19 @@ import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.keyring.StoredKeys;
 import io.raftkv.adapters.storage.offline.ToolResult;
 import io.raftkv.adapters.storage.offline.folder.OfflineFolder;
+import io.raftkv.adapters.storage.snapshot.SnapshotAdoption;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
 import io.raftkv.adapters.storage.value.ValueFormat;
+import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.MasterKeys;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.log.OfflineMember;
+import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.snapshot.StateSource;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -55,10 +59,59 @@ public record Conversion(Path folder) {
    */
   public void write(StateSource state, List<Changes> history, @Nullable MasterKeys masters)
       throws IOException {
+    SnapshotHeader header = new SnapshotHeader(state.view(), System.currentTimeMillis());
+    SnapshotFolder snapshots = emptied(masters);
+    locked(
+        Purpose.CONVERT,
+        () -> {
+          var _ = snapshots.writeSeed(state, header, history, () -> {});
+        });
+  }
+
+  /**
+   * Works as {@link #write}, with the snapshot of another member's conversion. Returns its state.
+   */
+  public AppliedState adopt(InputStream snapshot, @Nullable MasterKeys masters) throws IOException {
+    SnapshotFolder snapshots = emptied(masters);
+    OfflineFolder.Work<AppliedState> work =
+        _ -> {
+          try {
+            return new ToolResult.Done<>(
+                new SnapshotAdoption(snapshots).ofPeer(snapshot).header().view());
+          } catch (MalformedBytesException e) {
+            return new ToolResult.Refused<>(String.valueOf(e.getMessage()));
+          }
+        };
+    return OfflineFolder.change(folder, Purpose.CONVERT, DataKeys.none(), work)
+        .orElseThrow(IOException::new);
+  }
+
+  /** Opens the written snapshot with its history, for another member. Thread-safe. */
+  public InputStream openSnapshot(DataKeys keys) throws IOException {
+    SnapshotFolder snapshots =
+        new SnapshotFolder(NioFolder.existing(folder.resolve(DataDirectory.SNAPSHOTS), keys));
+    List<SnapshotFolder.Stored> stored = snapshots.newestFirst();
+    if (stored.isEmpty()) {
+      throw new IOException(folder + " has no converted state");
+    }
+    return snapshots.open(stored.getFirst(), true);
+  }
+
+  /** Removes the state of an earlier conversion, and notes that the node joins its cluster. */
+  public void awaitAdmission(String fingerprint, String origin) throws IOException {
+    var _ = emptied(null);
+    var mark =
+        new ConversionMark(
+            ConversionMark.JOINS, fingerprint, Map.of(), origin, false, EtcdPeers.NONE);
+    locked(Purpose.CONTINUE_CONVERSION, () -> mark.write(folder));
+  }
+
+  /** Begins a conversion, and returns the folder for its snapshot. */
+  private SnapshotFolder emptied(@Nullable MasterKeys masters) throws IOException {
     locked(Purpose.CONVERT, () -> ConversionMark.BEGUN.write(folder));
     DataKeys keys = StoredKeys.create(folder, masters); // takes the lock itself
     Folder files = NioFolder.at(folder.resolve(DataDirectory.SNAPSHOTS), keys);
-    SnapshotHeader header = new SnapshotHeader(state.view(), System.currentTimeMillis());
+    SnapshotFolder snapshots = new SnapshotFolder(files);
     locked(
         Purpose.CONVERT,
         () -> {
@@ -67,8 +120,9 @@ public record Conversion(Path folder) {
               files.delete(name);
             }
           }
-          var _ = new SnapshotFolder(files).writeSeed(state, header, history, () -> {});
+          snapshots.removeUnfinished();
         });
+    return snapshots;
   }
 
   /**
@@ -96,7 +150,10 @@ public record Conversion(Path folder) {
   public void markServed(boolean replacesEtcd) throws IOException {
     ConversionMark mark = found().mark();
     ConversionMark served = mark.withoutPeers(mark.hasServed() || replacesEtcd);
-    if (mark.isComplete() && !served.equals(mark)) {
+    if (mark.joins()) { // earlier versions would take it for an interrupted conversion
+      Files.delete(folder.resolve(DataDirectory.CONVERSION));
+      NioFolder.at(folder).sync();
+    } else if (mark.isComplete() && !served.equals(mark)) {
       EtcdFiles etcd = new EtcdFiles(folder);
       if (replacesEtcd && etcd.exist()) {
         NioFolder.mark(etcd.superseded());

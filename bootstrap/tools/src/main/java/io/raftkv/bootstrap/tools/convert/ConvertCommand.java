@@ -17,7 +17,6 @@ import io.raftkv.domain.access.AuthEnabled;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -51,8 +50,7 @@ public final class ConvertCommand implements Callable<Integer> {
   private static final int SECRET_BYTES = 32;
   private static final int SECRET_BYTES_MAX = 128;
 
-  private static final String RESTART =
-      "start etcd on all members without clients, put any key, stop etcd with SIGTERM, and convert again";
+  private static final String RESTART = StoppedEtcd.RUN_ETCD_AGAIN + ", and convert again";
 
   private final ToolContext tools;
 
@@ -116,6 +114,8 @@ public final class ConvertCommand implements Callable<Integer> {
               + (Files.isDirectory(from)
                   ? "convert a snapshot or another member's folder, or " + RESTART
                   : "name a whole file of etcdctl snapshot save, or etcd's data folder"));
+    } catch (InexactEntryException e) {
+      throw failed(from + " cannot be converted: " + e.getMessage() + "; " + RESTART);
     } catch (IllegalArgumentException e) {
       throw failed(from + " cannot be converted: " + e.getMessage() + "; change that in etcd");
     } catch (UncheckedIOException e) {
@@ -133,24 +133,17 @@ public final class ConvertCommand implements Callable<Integer> {
     var _ = conversion.checked(Purpose.CONVERT);
     String sourceBefore = source.fingerprint();
     String targetBefore = target.fingerprint();
-    EtcdLog log = source.exist() ? EtcdLog.ofStopped(source, walDir) : null;
+    StoppedEtcd etcd = source.exist() ? StoppedEtcd.read(source, walDir) : null;
     try (EtcdDatabase database =
-        new EtcdDatabase(FileChannel.open(log == null ? from : source.database()), log == null)) {
-      if (log == null && EtcdDatabase.lacksHash(Files.size(from))) {
-        throw new DamagedFileException(
-            "it has no checksum at its end: it was cut off, or it is only a part of a data folder");
-      }
-      if (log == null && !database.isFollowedByItsHash(_ -> {})) {
-        throw new DamagedFileException("its checksum is wrong");
-      }
-      StoppedEtcd etcd =
-          log == null ? null : StoppedEtcd.check(source, log, database, false, RESTART);
+        etcd == null ? EtcdStore.openSnapshot(from) : etcd.openDatabase()) {
+      EtcdStore store = etcd == null ? new EtcdStore(database) : etcd.replay(database);
+      List<String> leftBehind = etcd == null ? List.of() : etcd.leftBehind();
       if (target.exist() && !Files.isSameFile(from, dataDir)) {
-        etcd = checkReplaced(target, database);
+        etcd = checkReplaced(target, store.revision());
       }
       Map<String, String> members = members(etcd);
-      AuthEnabled auth = EtcdUsers.isAuthEnabled(database) ? authEnabled(members.size()) : null;
-      EtcdState converted = EtcdState.of(database, auth);
+      AuthEnabled auth = store.auth().isEnabled() ? authEnabled(members.size()) : null;
+      EtcdState converted = EtcdState.of(store, auth);
       conversion.write(converted.state(), converted.history(), key.masters());
       if (!source.fingerprint().equals(sourceBefore)
           || !target.fingerprint().equals(targetBefore)) {
@@ -163,6 +156,7 @@ public final class ConvertCommand implements Callable<Integer> {
           EtcdMember.idsOf(database),
           initialCluster == null || members.size() != 1 ? peers : peers.replaced());
       tools.print(converted.summary());
+      tools.print(leftBehind);
       members.forEach((name, address) -> tools.print(List.of("member " + name + " at " + address)));
       tools.print(
           List.of(
@@ -173,10 +167,19 @@ public final class ConvertCommand implements Callable<Integer> {
   }
 
   /** Checks the files of etcd in the new data folder, whose place other data are about to take. */
-  private StoppedEtcd checkReplaced(EtcdFiles target, EtcdDatabase source) throws IOException {
+  private StoppedEtcd checkReplaced(EtcdFiles target, long sourceRevision) throws IOException {
     String advice = "to give its data up, move " + target.member() + " away";
     try {
-      return StoppedEtcd.check(target, EtcdLog.ofStopped(target, walDir), source, false, advice);
+      StoppedEtcd replaced = StoppedEtcd.read(target, walDir);
+      try (EtcdDatabase own = replaced.openDatabase()) {
+        long revision = replaced.replay(own).revision();
+        if (revision > sourceRevision) {
+          throw failed(
+              "%s has revision %s, and the source only %s; %s"
+                  .formatted(dataDir, revision, sourceRevision, advice));
+        }
+      }
+      return replaced;
     } catch (DamagedFileException | InvalidProtocolBufferException e) {
       throw failed(dataDir + " holds a damaged etcd: " + e.getMessage() + "; " + advice);
     }

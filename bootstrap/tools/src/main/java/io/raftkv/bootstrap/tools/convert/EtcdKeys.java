@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -37,14 +38,14 @@ final class EtcdKeys implements OwnedKeys {
 
   private final EtcdDatabase database;
   private final Set<Long> leases;
-  private final long revision;
-  private final long compacted;
+  private long revision;
+  private long compacted;
 
   /** The newest version of each key, which may be a tombstone. */
   private final NavigableMap<Key, VersionedValue> newest = new TreeMap<>();
 
   /** The changes of each revision of the history, the last change first. */
-  private final NavigableMap<Long, Map<Key, KeyChange>> changes = new TreeMap<>();
+  private final NavigableMap<Long, SequencedMap<Key, KeyChange>> changes = new TreeMap<>();
 
   /** The changes of the revision that still lacks a key's earlier version, by key. */
   private final Map<Key, Map<Key, KeyChange>> incomplete = new HashMap<>();
@@ -124,6 +125,38 @@ final class EtcdKeys implements OwnedKeys {
       incomplete.put(key, same);
       historyBytesLeft -= CHANGE_BYTES + key.size();
     }
+  }
+
+  /** Adds a change that only etcd's log has. Changes come in their order. */
+  void apply(Key key, VersionedValue changed) {
+    revision = changed.modRevision();
+    VersionedValue now =
+        VersionedValue.copy(
+            changed.isTombstone() ? null : changed.value(),
+            changed.version(),
+            changed.createRevision(),
+            revision,
+            Command.NO_DEADLINE,
+            changed.lease());
+    VersionedValue before = newest.put(key, now);
+    KeyChange.Kind kind = now.isTombstone() ? KeyChange.Kind.DELETE : KeyChange.Kind.PUT;
+    changes
+        .computeIfAbsent(revision, _ -> new LinkedHashMap<>())
+        .putFirst(
+            key,
+            new KeyChange(
+                kind, key, now, false, before == null || before.isTombstone() ? null : before));
+  }
+
+  /** Drops the history before a revision. */
+  void compact(long upTo) {
+    compacted = upTo;
+    changes.headMap(upTo).clear();
+  }
+
+  /** Returns the number of keys that take memory, with the deleted ones. */
+  int size() {
+    return newest.size();
   }
 
   /**

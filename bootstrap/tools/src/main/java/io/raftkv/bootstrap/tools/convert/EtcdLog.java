@@ -1,6 +1,6 @@
 package io.raftkv.bootstrap.tools.convert;
 
-import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftkv.adapters.storage.directory.EtcdFiles;
 import io.raftkv.bolt.DamagedFileException;
@@ -9,12 +9,10 @@ import io.raftkv.protocol.etcd.WalEntry;
 import io.raftkv.protocol.etcd.WalMetadata;
 import io.raftkv.protocol.etcd.WalRecord;
 import io.raftkv.protocol.etcd.WalSnapshot;
-import io.raftkv.protocol.etcd.WalVote;
 import java.io.BufferedInputStream;
-import java.io.DataInputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
@@ -25,8 +23,8 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +37,9 @@ import org.jspecify.annotations.Nullable;
 final class EtcdLog {
   private static final Pattern NAME = Pattern.compile("[0-9a-f]{16}-[0-9a-f]{16}\\.wal");
   private static final long LENGTH_MASK = (1L << 56) - 1;
+  private static final int RECORD_BYTES_MAX = 64 << 20;
+  private static final int RECORD_FIELDS = 3;
+
   private static final int METADATA = 1;
   private static final int ENTRY = 2;
   private static final int VOTE = 3;
@@ -49,8 +50,10 @@ final class EtcdLog {
   private static final int CLUSTER_ID = 2;
   private static final int TERM = 2;
 
-  /** The table of CRC32C. The JDK's class cannot continue the checksum of an earlier file. */
-  private static final int[] CRC_TABLE = IntStream.range(0, 256).map(EtcdLog::crcOfByte).toArray();
+  private static final int POLYNOMIAL = 0x82F63B78;
+
+  /** The unit in which a disk writes, so that a crash leaves whole ones of zeros. */
+  private static final int SECTOR_BYTES = 512;
 
   private final Path folder;
   private final List<Path> files;
@@ -64,10 +67,9 @@ final class EtcdLog {
   private long lastEntry;
   private long lastSkipped; // the last index that the entries leave out
   private long clusterId;
-  private int crc;
+  private final CRC32C crc = new CRC32C();
   private long memberId;
   private long lastIndex;
-  private long commitIndex;
 
   /** A receiver of entries. An entry replaces all earlier ones with the same or a higher index. */
   interface Entries {
@@ -125,9 +127,9 @@ final class EtcdLog {
     return clusterId;
   }
 
-  /** Returns whether the files that were read record a snapshot after this index. */
-  boolean hasSnapshotAfter(long index) {
-    return snapshots.higherKey(index) != null;
+  /** Returns the last snapshot that the files that were read record; 0 if there is none. */
+  long lastSnapshot() {
+    return snapshots.isEmpty() ? 0 : snapshots.lastKey();
   }
 
   /** Returns whether etcd has deleted files with entries after this index. */
@@ -159,22 +161,22 @@ final class EtcdLog {
    */
   void read(long from, Entries into) throws IOException {
     int first = files.size() - 1;
-    while (first >= 0 && firstIndex(files.get(first)) > from + 1) {
+    while (first > 0 && firstIndex(files.get(first)) > from) {
       first--;
     }
-    if (first < 0) {
+    if (isPurgedAfter(from)) {
       throw new DamagedFileException("its database is older than all of " + folder);
     }
     lastIndex = firstIndex(files.get(first)) - 1;
     lastEntry = 0;
     lastSkipped = 0;
-    crc = 0;
+    crc.reset();
     terms.clear();
     snapshots.clear();
     for (Path file : files.subList(first, files.size())) {
       try {
         read(file, into);
-      } catch (EOFException | InvalidProtocolBufferException e) {
+      } catch (InvalidProtocolBufferException e) {
         throw damaged(file);
       }
     }
@@ -185,27 +187,65 @@ final class EtcdLog {
   }
 
   private void read(Path file, Entries into) throws IOException {
-    try (var in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
-      for (long left = Files.size(file); left > 0; ) {
-        long length = Long.reverseBytes(in.readLong()) & LENGTH_MASK;
+    try (InputStream in = new BufferedInputStream(Files.newInputStream(file), 64 << 10)) {
+      for (long at = 0, size = Files.size(file); at < size; ) {
+        byte[] head = Arrays.copyOf(in.readNBytes(Long.BYTES), Long.BYTES);
+        long length = Long.reverseBytes(ByteBuffer.wrap(head).getLong()) & LENGTH_MASK;
         if (length == 0 && hasOnlyZeros(in)) {
           return;
         }
-        if (length > Math.min(left, Integer.MAX_VALUE)
-            || !take(WalRecord.parseFrom(in.readNBytes((int) length)), into)) {
+        at += Long.BYTES;
+        byte[] bytes = in.readNBytes((int) Math.min(length, RECORD_BYTES_MAX));
+        if (bytes.length < length || !take(bytes, into)) {
+          boolean isTorn = bytes.length < length ? isCutOff(bytes) : hasEmptySector(bytes, at);
+          // etcd has acknowledged no record that a crash has left unfinished, and cuts it off too.
+          if (isTorn && file.equals(files.getLast()) && hasOnlyZeros(in)) {
+            return;
+          }
           throw damaged(file);
         }
-        long padding = Math.floorMod(-length, Long.BYTES);
-        in.skipNBytes(padding);
-        left -= Long.BYTES + length + padding;
+        at += length + in.readNBytes(Math.floorMod(-length, Long.BYTES)).length;
       }
     }
   }
 
+  /** A record that is whole before its stated end has a damaged length. */
+  private static boolean isCutOff(byte[] bytes) throws IOException {
+    CodedInputStream fields = CodedInputStream.newInstance(bytes);
+    try {
+      for (int field = 0; field < RECORD_FIELDS && !fields.isAtEnd(); field++) {
+        var _ = fields.skipField(fields.readTag());
+      }
+      return fields.isAtEnd();
+    } catch (InvalidProtocolBufferException endsWithinField) {
+      return true;
+    }
+  }
+
+  private static boolean hasEmptySector(byte[] record, long offset) {
+    byte[] zeros = new byte[SECTOR_BYTES];
+    for (int from = 0, to; from < record.length; from = to) {
+      to = (int) Math.min(record.length, from + SECTOR_BYTES - (offset + from) % SECTOR_BYTES);
+      if (Arrays.equals(record, from, to, zeros, 0, to - from)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Takes a record, and returns whether it is sound. */
-  private boolean take(WalRecord record, Entries into) throws IOException {
-    crc = record.getType() == EARLIER_CRC && crc == 0 ? record.getCrc() : crcWith(record.getData());
-    if (crc != record.getCrc()) {
+  private boolean take(byte[] bytes, Entries into) throws IOException {
+    WalRecord record;
+    try {
+      record = WalRecord.parseFrom(bytes);
+    } catch (InvalidProtocolBufferException e) {
+      return false;
+    }
+    if (record.getType() == EARLIER_CRC && crc.getValue() == 0) {
+      continueChecksum(record.getCrc());
+    }
+    crc.update(record.getData().toByteArray());
+    if ((int) crc.getValue() != record.getCrc()) {
       return false;
     }
     switch ((int) record.getType()) {
@@ -220,11 +260,13 @@ final class EtcdLog {
       }
       case SNAPSHOT -> {
         long index = WalSnapshot.parseFrom(record.getData()).getIndex();
-        snapshots.put(index, ProtoFields.of(record.getData()).number(TERM));
-        lastIndex = Math.max(lastIndex, index);
+        long term = ProtoFields.of(record.getData()).number(TERM);
+        snapshots.put(index, term);
+        if (index > lastIndex || (termAt(index) != 0 && termAt(index) != term)) {
+          lastIndex = index; // a leader's snapshot replaces the whole log
+        }
       }
-      case VOTE -> commitIndex = WalVote.parseFrom(record.getData()).getCommit();
-      case EARLIER_CRC -> {}
+      case VOTE, EARLIER_CRC -> {}
       default -> {
         return false;
       }
@@ -249,16 +291,16 @@ final class EtcdLog {
     return lastIndex;
   }
 
-  /** Returns the last entry that the member knew to be committed, once the log is read. */
-  long commitIndex() {
-    return commitIndex;
+  /** Returns the term of the last entry, once the log is read. */
+  long lastTerm() {
+    return Math.max(termAt(lastIndex), snapshots.getOrDefault(lastIndex, 0L));
   }
 
   private static boolean hasOnlyZeros(InputStream in) throws IOException {
     byte[] zeros = new byte[64 << 10];
     byte[] part = new byte[zeros.length];
-    while (in.read(part) >= 0) {
-      if (!Arrays.equals(part, zeros)) {
+    for (int count = in.read(part); count >= 0; count = in.read(part)) {
+      if (!Arrays.equals(part, 0, count, zeros, 0, count)) {
         return false;
       }
     }
@@ -269,19 +311,13 @@ final class EtcdLog {
     return new DamagedFileException(file + " has a damaged or unfinished record");
   }
 
-  private int crcWith(ByteString data) {
-    int state = ~crc;
-    for (int i = 0; i < data.size(); i++) {
-      state = CRC_TABLE[(state ^ data.byteAt(i)) & 0xFF] ^ (state >>> Byte.SIZE);
+  /** The JDK's class takes no initial value, so it gets the four bytes that have this checksum. */
+  private void continueChecksum(int earlier) {
+    int state = ~earlier;
+    for (int bit = 0; bit < Integer.SIZE; bit++) {
+      state = state < 0 ? ((state ^ POLYNOMIAL) << 1) | 1 : state << 1;
     }
-    return ~state;
-  }
-
-  private static int crcOfByte(int value) {
-    int state = value;
-    for (int bit = 0; bit < Byte.SIZE; bit++) {
-      state = (state >>> 1) ^ ((state & 1) == 0 ? 0 : 0x82F63B78);
-    }
-    return state;
+    crc.reset();
+    crc.update(ByteBuffer.allocate(Integer.BYTES).putInt(Integer.reverseBytes(~state)).array());
   }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
+import io.raftkv.adapters.raft.swap.FormerMember;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.syntax.PeerAddress;
 import io.raftkv.application.syntax.PeerSocket;
@@ -73,6 +74,11 @@ record EtcdMember(long id, String name, List<String> urls, boolean isLearner) {
 
   EtcdMember named(String inEtcd) {
     return new EtcdMember(id, inEtcd.isEmpty() ? "" : Cluster.nodeIdOf(inEtcd), urls, isLearner);
+  }
+
+  /** Returns the member for a swap. Its id stands for the name of one that has never started. */
+  FormerMember former() {
+    return new FormerMember(id, name.isEmpty() ? Long.toHexString(id) : name, address());
   }
 
   /** Returns the host and port of each peer URL. */

@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of a stopped etcd, from its newest usable {@code .snap} file and the log after it.
- * The database does not decide: that of etcd 3.5.1 to 3.5.19 lacks promotions, names and new
- * addresses.
+ * The members at the end of a stopped etcd's log, from its newest usable {@code .snap} file and the
+ * log after it. The database does not decide: that of etcd 3.5.1 to 3.5.19 lacks promotions, names
+ * and new addresses. As in Raft, a change counts as soon as it is in the log.
  *
  * @param presumed the members, which may be wrong if there is a doubt
  * @param doubt why the members cannot be known; null if they are known
@@ -24,10 +24,10 @@ record EtcdMembership(List<EtcdMember> presumed, @Nullable String doubt, EtcdPee
   /**
    * Derives the members.
    *
-   * @param applied the database's index, which may be ahead of the log's note of the commit index
+   * @param v2 gets the files and entries that are read
    */
-  static EtcdMembership read(
-      Path snapFolder, EtcdLog log, List<EtcdMember> inDatabase, long applied) throws IOException {
+  static EtcdMembership read(Path snapFolder, EtcdLog log, List<EtcdMember> inDatabase, V2Keys v2)
+      throws IOException {
     List<String> damage = new ArrayList<>();
     List<EtcdSnapFile> snapshots = new ArrayList<>();
     for (Path file : EtcdSnapFile.allIn(snapFolder)) {
@@ -41,9 +41,15 @@ record EtcdMembership(List<EtcdMember> presumed, @Nullable String doubt, EtcdPee
     snapshots.removeIf(snapshot -> log.isPurgedAfter(snapshot.index()));
     for (EtcdSnapFile snapshot : snapshots) {
       MemberChanges changes = new MemberChanges(snapshot, inDatabase);
-      log.read(snapshot.index(), changes);
+      v2.begin(snapshot);
+      log.read(
+          snapshot.index(),
+          entry -> {
+            changes.add(entry);
+            v2.add(entry);
+          });
       if (log.continues(snapshot.index(), snapshot.term())) {
-        return of(changes, inDatabase, log, Math.max(applied, log.commitIndex()));
+        return of(changes, inDatabase, log);
       }
     }
     return new EtcdMembership(
@@ -55,15 +61,13 @@ record EtcdMembership(List<EtcdMember> presumed, @Nullable String doubt, EtcdPee
   }
 
   private static EtcdMembership of(
-      MemberChanges changes, List<EtcdMember> inDatabase, EtcdLog log, long committed) {
-    MemberChanges.State state = changes.at(committed);
+      MemberChanges changes, List<EtcdMember> inDatabase, EtcdLog log) {
+    MemberChanges.State state = changes.at(log.lastIndex());
     Map<Long, String> voters = voters(state);
-    String doubt = null;
-    if (voters.isEmpty() || voters.containsValue("")) {
-      doubt = "its files lack the address of a voting member";
-    } else if (!voters.equals(voters(changes.at(Long.MAX_VALUE)))) {
-      doubt = "its log ends with a change of the voting members that may have been committed";
-    }
+    String doubt =
+        voters.isEmpty() || voters.containsValue("")
+            ? "its files lack the address of a voting member"
+            : null;
     List<EtcdMember> members =
         state.members().values().stream().map(one -> named(one, inDatabase)).toList();
     return new EtcdMembership(

@@ -21,10 +21,12 @@ import java.util.zip.CRC32C;
  * store of the v2 API as JSON, which has names and addresses.
  *
  * @param removed the ids that can never be added again
+ * @param hasV2Keys whether clients have keys in that store
  */
-record EtcdSnapFile(long index, long term, List<EtcdMember> members, Set<Long> removed) {
+record EtcdSnapFile(
+    long index, long term, List<EtcdMember> members, Set<Long> removed, boolean hasV2Keys) {
   /** The state before the first entry, which has no file. */
-  static final EtcdSnapFile EMPTY = new EtcdSnapFile(0, 0, List.of(), Set.of());
+  static final EtcdSnapFile EMPTY = new EtcdSnapFile(0, 0, List.of(), Set.of(), false);
 
   // These are numbers of fields: in the file, its snapshot, the metadata and the configuration.
   private static final int CRC = 1;
@@ -87,7 +89,10 @@ record EtcdSnapFile(long index, long term, List<EtcdMember> members, Set<Long> r
         removed.add(Long.parseUnsignedLong(pointer.split("/", -1)[2], 16));
       }
     }
-    return new EtcdSnapFile(metadata.number(INDEX), metadata.number(TERM), members, removed);
+    boolean hasV2Keys =
+        !EtcdMember.fieldsOf(snapshot.bytes(DATA), "/Root/Children/1/Children/").isEmpty();
+    return new EtcdSnapFile(
+        metadata.number(INDEX), metadata.number(TERM), members, removed, hasV2Keys);
   }
 
   private static EtcdMember stored(Map<String, String> store, long id, String key)

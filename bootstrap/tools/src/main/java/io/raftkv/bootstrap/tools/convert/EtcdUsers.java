@@ -2,7 +2,6 @@ package io.raftkv.bootstrap.tools.convert;
 
 import com.google.protobuf.ByteString;
 import io.raftkv.bolt.DamagedFileException;
-import io.raftkv.bolt.EtcdDatabase;
 import io.raftkv.domain.access.AuthEntry;
 import io.raftkv.domain.access.AuthRevision;
 import io.raftkv.domain.access.NamedRole;
@@ -25,9 +24,7 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The users and roles of etcd's database. The same database gives the same entries on every member.
- */
+/** The translation of etcd's users and roles. The same ones always give the same entries. */
 final class EtcdUsers {
   private static final Pattern BCRYPT = Pattern.compile("\\$2[abxy]?\\$\\d\\d\\$[./A-Za-z0-9]{53}");
 
@@ -36,27 +33,23 @@ final class EtcdUsers {
 
   private EtcdUsers() {}
 
-  static boolean isAuthEnabled(EtcdDatabase database) throws IOException {
-    return database.number("auth", "authEnabled") != 0;
-  }
-
   /**
    * Returns the entries of the auth state, without the switch that enables authentication.
    *
    * @throws IllegalArgumentException if RaftKV cannot have one of the users or roles
    */
-  static List<AuthEntry> entries(EtcdDatabase database) throws IOException {
+  static List<AuthEntry> entries(EtcdAuth auth) throws IOException {
     List<AuthEntry> entries = new ArrayList<>();
     Set<String> roles = new HashSet<>(Set.of(NamedRole.ROOT));
-    for (ByteString value : database.values("authRoles")) {
-      NamedRole role = role(StoredRole.parseFrom(value));
+    for (StoredRole stored : auth.roles()) {
+      NamedRole role = role(stored);
       roles.add(role.name());
       entries.add(role);
     }
-    for (ByteString value : database.values("authUsers")) {
-      entries.add(user(StoredUser.parseFrom(value), roles));
+    for (StoredUser stored : auth.users()) {
+      entries.add(user(stored, roles));
     }
-    long revision = database.number("auth", "authRevision") - 1; // etcd begins with 1
+    long revision = auth.revision() - 1; // etcd begins with 1
     if (revision > 0 || !entries.isEmpty()) {
       entries.addFirst(new AuthRevision(Math.max(1, revision)));
     }
@@ -107,7 +100,7 @@ final class EtcdUsers {
   }
 
   /** Returns the keys of a permission; null if it names only the empty key, which cannot exist. */
-  private static @Nullable KeyRange range(ByteString key, ByteString end) {
+  static @Nullable KeyRange range(ByteString key, ByteString end) {
     ByteString start = key.isEmpty() ? ZERO : key;
     Key from = Key.wrap(start.toByteArray());
     if (end.isEmpty()) {

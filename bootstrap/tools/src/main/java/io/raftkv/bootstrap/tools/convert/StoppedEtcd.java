@@ -1,77 +1,128 @@
 package io.raftkv.bootstrap.tools.convert;
 
+import io.raftkv.adapters.raft.swap.EtcdPosition;
 import io.raftkv.adapters.storage.directory.EtcdFiles;
 import io.raftkv.bolt.DamagedFileException;
 import io.raftkv.bolt.EtcdDatabase;
-import io.raftkv.bootstrap.tools.context.ToolException;
-import io.raftkv.bootstrap.tools.text.ReportText;
+import io.raftkv.protocol.etcd.WalEntry;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The data folder of an etcd that does not run.
+ * The data folder of an etcd that does not run. Reading it changes nothing.
  *
- * @param memberId the member to which the folder belongs
+ * @param database the file of the newest database
+ * @param hasV2Keys whether clients have written keys of the v2 API
  */
-record StoppedEtcd(long memberId, EtcdMembership membership) {
+record StoppedEtcd(
+    EtcdLog log,
+    Path database,
+    EtcdPosition position,
+    EtcdMembership membership,
+    boolean hasV2Keys) {
+
+  /** The advice for a log that cannot be applied, since etcd then applies it. */
+  static final String RUN_ETCD_AGAIN =
+      "run etcd itself once more on all members without clients, put any key, stop etcd with SIGTERM";
+
+  /** The warning about keys of the v2 API. */
+  static final String V2_KEYS =
+      "the keys of etcd's v2 API are left behind: RaftKV serves only the v3 API";
+
+  /** The entries that the database lacks may take this part of the heap. */
+  private static final int ENTRY_PARTS = 8;
+
   /**
-   * Checks that the folder has no write which the source lacks.
+   * Reads the log and the members.
    *
-   * @param source the database to convert: the folder's own, another member's, or a snapshot
-   * @param onlyCommitted whether to give up the other writes, as etcd does for a new cluster
-   * @param advice what to do if the source lacks writes
+   * @param walFolder the log's folder if the data folder has none
    */
-  static StoppedEtcd check(
-      EtcdFiles files, EtcdLog log, EtcdDatabase source, boolean onlyCommitted, String advice)
-      throws IOException {
+  static StoppedEtcd read(EtcdFiles files, @Nullable Path walFolder) throws IOException {
+    EtcdLog log = EtcdLog.ofStopped(files, walFolder);
+    Path snap = files.member().resolve("snap");
     try (EtcdDatabase own = new EtcdDatabase(FileChannel.open(files.database()), false)) {
-      if (own.revision() > source.revision()) {
-        throw new ToolException(
-            ToolException.FAILED,
-            files.dataFolder()
-                + " has revision "
-                + own.revision()
-                + ", and the source only "
-                + source.revision()
-                + "; "
-                + advice);
-      }
-      UnappliedWrites unapplied = new UnappliedWrites(source);
-      log.read(own.appliedIndex(), unapplied);
-      if (log.hasSnapshotAfter(own.appliedIndex())) {
-        throw new DamagedFileException("its database is older than its last snapshot");
+      V2Keys v2 = new V2Keys();
+      EtcdMembership membership = EtcdMembership.read(snap, log, EtcdMember.allOf(own), v2);
+      if (membership.doubt() != null) {
+        log.read(own.appliedIndex(), v2); // it may not have been read at all
       }
       if (log.lastIndex() < own.appliedIndex()) {
         throw new DamagedFileException("the end of its log is missing");
       }
-      if (onlyCommitted) {
-        unapplied.forgetAfter(log.commitIndex());
-      }
-      if (unapplied.count() > 0) {
-        throw new ToolException(
-            ToolException.FAILED,
-            "the log of "
-                + files.dataFolder()
-                + " has "
-                + ReportText.count(unapplied.count(), "write")
-                + " that the database to convert may lack; "
-                + advice);
-      }
+      // etcd may have stopped before it put a leader's snapshot in the place of its database.
+      Path received = snap.resolve("%016x.snap.db".formatted(log.lastSnapshot()));
       return new StoppedEtcd(
-          log.memberId(),
-          EtcdMembership.read(
-              files.member().resolve("snap"), log, EtcdMember.allOf(own), own.appliedIndex()));
+          log,
+          log.lastSnapshot() > own.appliedIndex() && Files.exists(received)
+              ? received
+              : files.database(),
+          new EtcdPosition(log.lastTerm(), log.lastIndex(), own.revision()),
+          membership,
+          v2.exist());
     }
+  }
+
+  EtcdDatabase openDatabase() throws IOException {
+    return new EtcdDatabase(FileChannel.open(database), false);
+  }
+
+  /**
+   * Returns the contents of the opened database after all entries of the log. Entries count even if
+   * the member does not know them to be committed, since its leader may have acknowledged them.
+   */
+  EtcdStore replay(EtcdDatabase opened) throws IOException {
+    long applied = opened.appliedIndex();
+    NavigableMap<Long, WalEntry> lacking = new TreeMap<>();
+    AtomicLong room = new AtomicLong(Runtime.getRuntime().maxMemory() / ENTRY_PARTS);
+    log.read(
+        applied,
+        entry -> {
+          lacking.tailMap(entry.getIndex()).clear();
+          if (entry.getIndex() > applied) {
+            lacking.put(entry.getIndex(), entry);
+            if (room.addAndGet(-entry.getSerializedSize()) < 0) {
+              throw new InexactEntryException(
+                  "the entries that its database lacks exceed an eighth of the heap");
+            }
+          }
+        });
+    if (log.lastSnapshot() > applied) {
+      throw new DamagedFileException("its database is older than its last snapshot");
+    }
+    EtcdStore store = new EtcdStore(opened);
+    EtcdReplay replay = new EtcdReplay(store);
+    for (long index = applied + 1; index <= log.lastIndex(); index++) {
+      WalEntry entry = lacking.remove(index);
+      if (entry == null) {
+        throw new DamagedFileException("its log lacks entry " + index);
+      }
+      replay.apply(entry);
+    }
+    return store;
+  }
+
+  /** Returns the warnings about data that no conversion keeps. */
+  List<String> leftBehind() {
+    return hasV2Keys ? List.of(V2_KEYS) : List.of();
+  }
+
+  /** Returns the folder's member among these; null if it was removed. */
+  @Nullable EtcdMember ownAmong(List<EtcdMember> members) {
+    return members.stream().filter(one -> one.id() == log.memberId()).findAny().orElse(null);
   }
 
   /** Returns the name of the folder's member; empty if it was removed. */
   String name() throws DamagedFileException {
-    return membership.members().stream()
-        .filter(one -> one.id() == memberId)
-        .map(EtcdMember::name)
-        .findAny()
-        .orElse("");
+    EtcdMember own = ownAmong(membership.members());
+    return own == null ? "" : own.name();
   }
 
   /** Returns the voting members, in the form of {@code raft.initial_cluster}. */

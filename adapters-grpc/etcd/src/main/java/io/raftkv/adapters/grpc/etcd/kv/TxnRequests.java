@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * Converts etcd's Txn requests into ordered transactions. Each operation of a request becomes one
  * operation, so that the results have the same positions.
  */
-final class TxnRequests {
+public final class TxnRequests {
   /** An operation that does nothing. */
   private static final Operation NOTHING =
       new Operation.Nested(new OrderedTransaction(List.of(), List.of(), List.of()));
@@ -38,7 +38,7 @@ final class TxnRequests {
   private TxnRequests() {}
 
   /** Returns the transaction for a request, without a limit for its reads; throws if not valid. */
-  static OrderedTransaction of(TxnRequest request, int listMax, boolean isStale) {
+  public static OrderedTransaction of(TxnRequest request, int listMax, boolean isStale) {
     int most =
         Math.max(
             request.getCompareCount(),
@@ -82,7 +82,7 @@ final class TxnRequests {
   }
 
   /** Returns the ranges in all branches of the request. */
-  static Stream<RangeRequest> ranges(TxnRequest request) {
+  public static Stream<RangeRequest> ranges(TxnRequest request) {
     return Stream.concat(ranges(request.getSuccessList()), ranges(request.getFailureList()));
   }
 
@@ -96,7 +96,7 @@ final class TxnRequests {
   }
 
   /** Returns whether the range is read at a past revision, which needs no transaction. */
-  static boolean isPast(RangeRequest request) {
+  public static boolean isPast(RangeRequest request) {
     return request.getRevision() > 0;
   }
 

@@ -1,0 +1,179 @@
+package io.raftkv.bootstrap.tools.convert;
+
+import io.raftkv.bolt.EtcdDatabase;
+import io.raftkv.bootstrap.config.ConfigOutcome;
+import io.raftkv.bootstrap.etcd.EtcdCommandLine;
+import io.raftkv.bootstrap.tools.text.Quoted;
+import io.raftkv.bootstrap.tools.text.ReportText;
+import io.raftkv.domain.access.AuthEnabled;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.mvcc.MemoryEstimate;
+import io.raftkv.domain.mvcc.VersionedValue;
+import io.raftkv.protocol.etcd.AlarmType;
+import io.raftkv.protocol.etcd.Member;
+import io.raftkv.protocol.etcd.StatusResponse;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
+
+/** The findings about a running etcd, from which {@link CheckEtcdCommand} prints its verdict. */
+final class SwapForecast {
+
+  private static final long MIB = 1 << 20;
+
+  /** The heap of a node without keys. Estimates are multiples of it. */
+  private static final long NODE_BYTES = 64 * MIB;
+
+  private static final long HEAP_BYTES_MIN = 256 * MIB;
+
+  /** The memory for a key during the conversion, besides its bytes. */
+  private static final int CONVERTED_KEY_BYTES = 400;
+
+  /** The size from which a new store keeps values on disk. */
+  private static final int STORED_VALUE_BYTES = 1 << 10;
+
+  private static final long DISK_BYTES_BESIDES = 2048 * MIB;
+
+  private final List<String> facts = new ArrayList<>();
+  private final List<String> leftBehind = new ArrayList<>();
+  private final List<String> obstacles = new ArrayList<>();
+
+  /** Checks the version and the members. */
+  void addCluster(StatusResponse status, List<Member> members) {
+    List<EtcdMember> all =
+        members.stream()
+            .map(
+                one ->
+                    new EtcdMember(one.getID(), "", one.getPeerURLsList(), one.getIsLearner())
+                        .named(one.getName()))
+            .toList();
+    long learners = all.stream().filter(EtcdMember::isLearner).count();
+    facts.add(
+        "etcd %s with %s and %s"
+            .formatted(
+                status.getVersion(),
+                ReportText.count(all.size() - learners, "voter"),
+                ReportText.count(learners, "learner")));
+    if (!status.getVersion().matches("3\\.[4-7]\\..*")) {
+      obstacles.add("only the files of etcd 3.4 to 3.7 can be converted");
+    }
+    if (status.getLeader() == 0) {
+      obstacles.add("this member has no leader, and a swap needs a majority of the voters");
+    }
+    for (EtcdMember one : all) {
+      if (one.name().isEmpty()) {
+        leftBehind.add(
+            "the member %x has never started; start or remove it first, or add it again afterwards"
+                .formatted(one.id()));
+      }
+    }
+    try {
+      StartConversion.checkMembers(all.stream().map(EtcdMember::former).toList());
+    } catch (IllegalArgumentException e) {
+      obstacles.add(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Converts the snapshot in memory, as a swap would convert the database. */
+  void addSnapshot(Path file) throws IOException {
+    try (EtcdDatabase database = EtcdStore.openSnapshot(file)) {
+      EtcdStore store = new EtcdStore(database);
+      if (store.hasAlarm(AlarmType.CORRUPT)) {
+        obstacles.add("the alarm CORRUPT says that the members' data differ");
+      }
+      if (store.hasAlarm(AlarmType.NOSPACE)) {
+        leftBehind.add("the alarm NOSPACE");
+      }
+      boolean hasAuth = store.auth().isEnabled();
+      if (hasAuth) {
+        leftBehind.add("the tokens of logins; clients log in again");
+      }
+      EtcdState state = EtcdState.of(store, hasAuth ? AuthEnabled.WITHOUT_SECRET : null);
+      facts.addAll(state.contents());
+      addNeeds(store, Files.size(file));
+    } catch (IllegalArgumentException e) {
+      obstacles.add(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void addNeeds(EtcdStore store, long databaseBytes) {
+    LongAdder inHeap = new LongAdder();
+    LongAdder onDisk = new LongAdder();
+    LongAdder converting = new LongAdder();
+    inHeap.add((long) store.leases().size() * MemoryEstimate.LEASE_BYTES);
+    converting.add((long) store.keys().size() * CONVERTED_KEY_BYTES);
+    store
+        .keys()
+        .scan(
+            KeyRange.ALL,
+            entry -> {
+              VersionedValue one = entry.versioned();
+              Command.Put put =
+                  new Command.Put(
+                      entry.key(),
+                      one.value(),
+                      Command.NO_DEADLINE,
+                      Precondition.NONE,
+                      one.lease());
+              inHeap.add(MemoryEstimate.added(put, null, STORED_VALUE_BYTES));
+              onDisk.add(MemoryEstimate.mostAdded(put));
+              converting.add(entry.key().size());
+              return true;
+            });
+    // Keys may take half of the heap, and should fill two thirds of that. In a conversion the
+    // history and the entries take three eighths.
+    long heap = NODE_BYTES + Math.max(3 * inHeap.sum(), converting.sum() * 8 / 5);
+    facts.add(
+        "Each member needs a heap of %s MiB (KVSTORE_OPTS=-Xmx%1$sm), and %s MiB of free disk beside etcd's files"
+            .formatted(
+                Math.max(HEAP_BYTES_MIN, Math.ceilDiv(heap, NODE_BYTES) * NODE_BYTES) / MIB,
+                Math.ceilDiv(
+                    Math.max(4 * onDisk.sum(), 2 * databaseBytes) + DISK_BYTES_BESIDES, MIB)));
+    long kept = store.keys().history(0).size();
+    long revisions = store.revision() - Math.max(1, store.compacted() - 1);
+    if (kept < revisions - 1) {
+      leftBehind.add(
+          "the history before its last %s revisions, with a heap as large as this tool's (%s MiB)"
+              .formatted(kept, Runtime.getRuntime().maxMemory() / MIB));
+    }
+  }
+
+  void addV2Keys() {
+    leftBehind.add("the keys of the v2 API, which RaftKV does not serve");
+  }
+
+  /** Checks the flags with which a member runs. */
+  void addFlags(EtcdCommandLine line) {
+    if (line.outcome() instanceof ConfigOutcome.Refused(String reason)) {
+      obstacles.add(reason);
+    }
+    if (!line.unused().isEmpty()) {
+      leftBehind.add("the effect of " + String.join(", ", line.unused()));
+    }
+    facts.addAll(line.warnings());
+  }
+
+  boolean works() {
+    return obstacles.isEmpty();
+  }
+
+  List<String> lines() {
+    return Stream.of(
+            facts.stream(),
+            Stream.of(
+                "Left behind: the ids of the cluster and its members; the time that leases have used up"),
+            leftBehind.stream().map("Left behind: "::concat),
+            obstacles.stream().map("In the way: "::concat),
+            Stream.of(
+                works() ? "The swap will work" : "The swap will not work until that is changed"))
+        .flatMap(lines -> lines)
+        .map(Quoted::line)
+        .toList();
+  }
+}

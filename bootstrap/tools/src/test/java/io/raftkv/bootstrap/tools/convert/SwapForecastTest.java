@@ -1,0 +1,63 @@
+package io.raftkv.bootstrap.tools.convert;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.bootstrap.etcd.EtcdCommandLine;
+import io.raftkv.protocol.etcd.Member;
+import io.raftkv.protocol.etcd.StatusResponse;
+import java.io.IOException;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class SwapForecastTest {
+  private final SwapForecast forecast = new SwapForecast();
+
+  private static Member member(long id, String name) {
+    return Member.newBuilder().setID(id).setName(name).addPeerURLs("http://host:" + id).build();
+  }
+
+  private void assertSays(String... parts) {
+    String text = String.join("\n", forecast.lines());
+    Stream.of(parts).forEach(part -> assertTrue(text.contains(part), text));
+  }
+
+  @Test
+  void eachObstacleIsNamed() {
+    forecast.addCluster(
+        StatusResponse.newBuilder().setVersion("3.3.27").build(),
+        List.of(member(1, "a"), member(2, "a")));
+    forecast.addFlags(EtcdCommandLine.read(List.of("--proxy=on"), Map.of(), "3.7.0"));
+    assertFalse(forecast.works());
+    assertSays(
+        "only the files of etcd 3.4",
+        "no leader",
+        "two members have the name a",
+        "proxy",
+        "will not");
+  }
+
+  @Test
+  void whatIsLeftBehindStopsNoSwap(@TempDir Path folder) throws IOException {
+    forecast.addCluster(
+        StatusResponse.newBuilder().setVersion("3.5.16").setLeader(1).build(),
+        List.of(member(1, "a"), member(11, "")));
+    try (var zip = FileSystems.newFileSystem(Path.of("src/test/resources/etcd/folders.zip"))) {
+      forecast.addSnapshot(Files.copy(zip.getPath("snapshot.db"), folder.resolve("db")));
+    }
+    assertTrue(forecast.works());
+    assertSays(
+        "4 keys at revision 12",
+        "member b has never started",
+        "log in again",
+        "-Xmx256m",
+        "2049 MiB");
+    assertFalse(forecast.lines().toString().contains("the history before"));
+  }
+}
