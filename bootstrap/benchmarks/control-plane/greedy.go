@@ -54,6 +54,12 @@ var cases = []struct {
 		count(r.GetDeleted(), err)
 	}},
 	{"tenfold", offerTransactions},
+	{"burst-large-puts", func() { burst(300, "KV/Put", puts(300, 400_000)) }},
+	{"burst-small-puts", func() { burst(10_000, "KV/Put", puts(10_000, 100)) }},
+	{"burst-json-puts", burstOfJSON},
+	{"burst-lists", func() { burst(200, "KV/Range", namespaceList) }},
+	{"burst-watches", burstOfWatches},
+	{"burst-logins", func() { burst(burstUsers, "Auth/Authenticate", func(w int) any { return burstUser(w) }) }},
 }
 
 // rawCodec leaves the CPU to the servers: it sends bytes as they are, and decodes no response.
@@ -108,13 +114,15 @@ func flood(n int, method string, request func(w int) any) {
 	})
 }
 
-func floodPuts(n, bytes int) {
+func floodPuts(n, bytes int) { flood(n, "KV/Put", puts(n, bytes)) }
+
+func puts(n, bytes int) func(w int) any {
 	*size = bytes
 	requests := make([][]byte, n)
 	for w := range requests {
 		requests[w] = must(proto.Marshal(&pb.PutRequest{Key: fmt.Appendf(nil, "/greedy/%d/%d", bytes, w), Value: value()}))
 	}
-	flood(n, "KV/Put", func(w int) any { return requests[w] })
+	return func(w int) any { return requests[w] }
 }
 
 // floodWatches opens 10,000 watches from random revisions in the first half of the fill, and counts their events.

@@ -289,7 +289,10 @@ func guardMemory(greedy *os.Process) (dead int) {
 func overload(nodes int) {
 	result, token, peak := map[string]any{"address": greedyAddress()}, "", 0.0
 	switch *greed {
-	case "logins":
+	case "logins", "burst-logins":
+		if *greed == "burst-logins" {
+			addBurstUsers()
+		}
 		token = enableAuth()
 		defer func() { must(pb.NewAuthClient(conns[0]).AuthDisable(ctx, &pb.AuthDisableRequest{})) }()
 	case "tenfold":
@@ -306,7 +309,7 @@ func overload(nodes int) {
 	child.Stderr = os.Stderr
 	output := json.NewDecoder(must(child.StdoutPipe()))
 	start := must(time.Now(), child.Start())
-	if *greed == "deletion" { // it ends by itself
+	if *greed == "deletion" || strings.HasPrefix(*greed, "burst-") { // it ends by itself
 		time.AfterFunc(time.Minute, func() { child.Process.Kill() })
 	} else {
 		time.AfterFunc(duration(), func() { child.Process.Kill() })
@@ -349,5 +352,6 @@ func overload(nodes int) {
 	}
 	result["elections"], result["dead_nodes"], result["seconds"] = q.term-term, guardMemory(child.Process), gone.Sub(start).Seconds()
 	result["rate"], result["greedy_failed"], result["greedy_why"] = float64(work.Useful)/work.Seconds, work.Failed, work.Why
+	result["greedy_seconds"] = work.Seconds
 	json.NewEncoder(os.Stdout).Encode(result)
 }

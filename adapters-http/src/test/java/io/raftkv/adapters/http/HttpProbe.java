@@ -73,7 +73,7 @@ public final class HttpProbe implements AutoCloseable {
             new ResponseBudget(
                 new ResponseLimits(1 << 20, 1 << 19, 1 << 20, 1 << 20, 500_000),
                 RealTime.SCHEDULER),
-            new ByteBudget(4096),
+            new ByteBudget(4096, RealTime.SCHEDULER),
             options,
             ids,
             call -> {},

@@ -213,7 +213,7 @@ public final class ServedStore implements AutoCloseable {
                 List::of,
                 ShardTransport.NONE),
             responses,
-            new ByteBudget(8L * setup.requestBytesMax),
+            new ByteBudget(8L * setup.requestBytesMax, RealTime.SCHEDULER),
             NoStandby.ROLE,
             NoStandby.FEED);
     endpoint =

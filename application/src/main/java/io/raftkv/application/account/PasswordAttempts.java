@@ -31,14 +31,17 @@ final class PasswordAttempts {
   /** The most attempts under way. They leave room for new passwords in the hasher's queue. */
   private static final int RUNNING_MAX = 24;
 
-  /** The most attempts that wait. One network may have half of them. */
-  static final int WAITING_MAX = 1_024;
+  /** The most attempts that wait. One network leaves an eighth of them to others. */
+  static final int WAITING_MAX = 2_048;
 
-  /** The wait after which the client has probably gone. */
-  static final Duration WAIT_MAX = Duration.ofSeconds(20);
+  /** The longest wait. Most clients go earlier, and their attempts are dropped. */
+  static final Duration WAIT_MAX = Duration.ofMinutes(5);
 
   /** The longest name and password of an attempt that waits. They may be as long as a request. */
   private static final int WAITING_CHARS_MAX = 512;
+
+  /** The right passwords after a wrong one from which on all threads of the hasher are used. */
+  private static final int RIGHT_FOR_ALL_THREADS = 8;
 
   private static final Duration GONE_CHECK = Duration.ofMillis(250);
 
@@ -49,6 +52,7 @@ final class PasswordAttempts {
   // Guarded by this. Attempts wait only for running ones, whose end resumes them.
   private final List<Attempt> running = new ArrayList<>();
   private final List<Attempt> waiting = new ArrayList<>();
+  private int rightInARow = RIGHT_FOR_ALL_THREADS;
 
   private final class Attempt {
     final String name;
@@ -182,7 +186,7 @@ final class PasswordAttempts {
     }
     if (attempt.name.length() + attempt.password.length() > WAITING_CHARS_MAX
         || waiting.size() >= WAITING_MAX
-        || waiting.stream().filter(attempt::sharesNetwork).count() >= WAITING_MAX / 2) {
+        || waiting.stream().filter(attempt::sharesNetwork).count() >= WAITING_MAX / 8 * 7) {
       return HashingOverload.RETRY;
     }
     waiting.add(attempt);
@@ -212,11 +216,16 @@ final class PasswordAttempts {
     return Duration.ZERO;
   }
 
+  /** Guesses get half of the hasher, so that the store keeps the other half of the processors. */
   private boolean isHasherBusy() {
-    return running.stream().map(one -> one.check).distinct().count() >= passwords.parallelism();
+    int most = passwords.parallelism();
+    return running.stream().map(one -> one.check).distinct().count()
+        >= (rightInARow < RIGHT_FOR_ALL_THREADS ? Math.max(1, most / 2) : most);
   }
 
   private synchronized void end(Attempt attempt) {
+    boolean wasRight = !attempt.check.isCompletedExceptionally() && attempt.check.join();
+    rightInARow = wasRight ? Math.min(rightInARow + 1, RIGHT_FOR_ALL_THREADS) : 0;
     if (waiting.isEmpty()) {
       running.remove(attempt);
     } else { // the attempt keeps its place until then, so that no new one passes the queue

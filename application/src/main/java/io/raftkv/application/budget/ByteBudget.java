@@ -1,20 +1,47 @@
 package io.raftkv.application.budget;
 
+import io.raftkv.application.fairness.ClientId;
+import io.raftkv.application.port.Scheduler;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * A limit on the memory that the whole node uses for one purpose. Callers give back exactly as many
- * bytes as they took. Thread-safe.
+ * bytes as they took. A quarter is for the large requests that take {@linkplain BodyTurn turns}.
+ * Thread-safe.
  */
 public final class ByteBudget {
   /** The size up to which a request is not counted. It takes no more than its headers may. */
   public static final int SMALL_BYTES = 8 << 10;
 
+  private static final Duration STALL_CHECK = Duration.ofMillis(250);
+
   private final long bytesMax;
   private final AtomicLong taken = new AtomicLong();
 
-  public ByteBudget(long bytesMax) {
+  private final MemoryPool turns;
+
+  public ByteBudget(long bytesMax, Scheduler scheduler) {
     this.bytesMax = bytesMax;
+    turns =
+        new MemoryPool(
+            MemoryPool.Use.RESPONSES,
+            bytesMax / 4,
+            new Object(),
+            scheduler::nanoTime,
+            scheduler.delayed(STALL_CHECK, scheduler.pool()));
+  }
+
+  /** Asks for the memory of a request that flow control holds back. The caller ends the turn. */
+  public BodyTurn awaitTurn(ClientId client, long bytes, BodyTurn.Listener listener) {
+    BodyTurn turn = new BodyTurn(this, turns, client, listener);
+    turn.await(bytes);
+    return turn;
+  }
+
+  /** Returns the memory that the requests with a turn may take together. */
+  public long turnBytes() {
+    return turns.limit;
   }
 
   /** Takes the bytes if enough are left. Close to the limit, two calls at once may both fail. */
@@ -36,9 +63,14 @@ public final class ByteBudget {
     return taken.get();
   }
 
-  /** Returns whether a client that holds so many bytes still leaves some for other clients. */
+  /**
+   * Returns whether a client that holds so many bytes without a turn still leaves some for other
+   * clients, and leaves the turns their memory.
+   */
   public boolean isFair(long heldBytes) {
-    return heldBytes <= 8 * (bytesMax - taken.get());
+    synchronized (turns.lock) {
+      return heldBytes <= 8 * Math.max(0, bytesMax - turns.limit - (taken.get() - turns.taken()));
+    }
   }
 
   /** Returns an empty share. */

@@ -44,7 +44,10 @@ public final class MemoryPool {
 
   /** The purpose of a pool, with the seconds that a holder of any size may take. */
   public enum Use {
-    /** A response must fit, or be alone. Slow holders are evicted from half of the limit on. */
+    /**
+     * A response or request must fit, or be alone. Slow holders are evicted from half of the limit
+     * on.
+     */
     RESPONSES(5),
     /** The last event may exceed the limit. Slow holders are evicted from the limit on. */
     EVENTS(1),

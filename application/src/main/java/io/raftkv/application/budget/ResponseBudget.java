@@ -31,7 +31,7 @@ public final class ResponseBudget {
   /** The largest response that may use the part for small ones. */
   public static final int SMALL_BYTES = 64 << 10;
 
-  private static final Duration WAIT = Duration.ofSeconds(10);
+  private static final Duration WAIT = Duration.ofMinutes(1);
   private static final long CHECK_MILLIS = 250;
   private static final long WATCH_CHECK_MILLIS = 5;
 
@@ -83,7 +83,7 @@ public final class ResponseBudget {
     }
   }
 
-  /** Creates a budget in which responses wait for ten seconds at most. */
+  /** Creates a budget in which responses wait until their clients go, or for a minute. */
   public ResponseBudget(ResponseLimits limits, Scheduler scheduler) {
     this(
         limits,

@@ -54,6 +54,7 @@ final class FairQueue {
     private @Nullable UnderWay counted;
     private long arrived;
     private long waitNanos;
+    private long patienceNanos;
     private long began;
     private long period;
     private long round;
@@ -75,7 +76,11 @@ final class FairQueue {
     /** Returns the name of the request's method or route. */
     abstract String method();
 
+    /** Returns the longest wait while the work's connection has a lasting excess. */
     abstract long waitNanosMax();
+
+    /** Returns the longest wait otherwise, which is about as long as its caller waits. */
+    abstract long patienceNanos();
 
     /**
      * Begins the work, and later calls {@link FairQueue#end}. After a wait, it must do so on
@@ -166,6 +171,7 @@ final class FairQueue {
             && (connection.bytes() > CONNECTION_FACTOR * free || user.bytes() > USER_FACTOR * free);
     work.arrived = now;
     work.waitNanos = work.waitNanosMax();
+    work.patienceNanos = work.patienceNanos();
     if (isFull && connection.bytes() > 0) {
       beginShedding(work);
     }
@@ -181,15 +187,25 @@ final class FairQueue {
     return Decision.WAIT;
   }
 
+  private long deadlineOf(Work work) {
+    Shedding excess = isShedding ? shedding.get(work.sender) : null;
+    return work.arrived
+        + (excess != null && excess.concerns(work.waitNanos) ? work.waitNanos : work.patienceNanos);
+  }
+
   private void noteDeadline(Work work) {
-    long deadline = work.arrived + work.waitNanos;
+    long deadline = deadlineOf(work);
     if (deadline - firstDeadline < 0) {
       firstDeadline = deadline;
     }
   }
 
   private void beginShedding(Work work) {
-    shedding.computeIfAbsent(work.sender, _ -> new Shedding()).waitedInVain(work.waitNanos);
+    Shedding excess = shedding.computeIfAbsent(work.sender, _ -> new Shedding());
+    if (!excess.concerns(work.waitNanos)) {
+      firstDeadline = work.arrived; // other work of the connection may be overdue now
+    }
+    excess.waitedInVain(work.waitNanos);
     isShedding = true;
   }
 
@@ -329,7 +345,7 @@ final class FairQueue {
     firstDeadline = now + Long.MAX_VALUE / 2;
     waiting.removeOverdue(
         work -> {
-          boolean isOverdue = now - work.arrived >= work.waitNanos;
+          boolean isOverdue = now - deadlineOf(work) >= 0;
           if (!isOverdue) {
             noteDeadline(work);
           }

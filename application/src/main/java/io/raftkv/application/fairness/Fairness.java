@@ -13,6 +13,12 @@ import java.util.function.ToLongFunction;
 
 /** The queues of a node, which all its APIs share. Thread-safe. */
 public final class Fairness {
+  /** The patience of a caller without a deadline, in units of {@link FairnessOptions#waitMax}. */
+  private static final int WAITS_WITHOUT_DEADLINE = 12;
+
+  /** A longer deadline would overflow the clock's arithmetic. */
+  private static final Duration PATIENCE_MAX = Duration.ofDays(1);
+
   private static final Duration STUCK = Duration.ofMillis(250);
   private static final Duration BULK_STUCK = Duration.ofSeconds(2);
 
@@ -111,7 +117,14 @@ public final class Fairness {
     return writes.sheds(client, method, waitNanos) || reads.sheds(client, method, waitNanos);
   }
 
-  /** Leaves half of the client's time for the work, which would be wasted otherwise. */
+  /** Ends just before the deadline, so that the client learns that nothing has happened. */
+  long patienceNanos(long nanosLeft) {
+    return nanosLeft == Long.MAX_VALUE
+        ? options.waitMax().toNanos() * WAITS_WITHOUT_DEADLINE
+        : Math.min(nanosLeft - nanosLeft / 16, PATIENCE_MAX.toNanos());
+  }
+
+  /** Leaves half of the client's time for the work, which an excess would waste otherwise. */
   long waitNanosMax(long nanosLeft) {
     return Math.min(options.waitMax().toNanos(), nanosLeft / 2);
   }

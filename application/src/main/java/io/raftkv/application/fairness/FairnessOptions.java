@@ -10,7 +10,7 @@ import java.time.Duration;
  * @param fewKeys the most keys that a request may visit without being bulk work
  * @param scans the number of long scans at a time
  * @param waitingBytes the memory for the waiting requests of all classes
- * @param waitMax the time after which a waiting request is refused
+ * @param waitMax the time after which a waiting request of a lasting excess is refused
  */
 public record FairnessOptions(
     long underWayBytes, int fewKeys, int scans, long waitingBytes, Duration waitMax) {

@@ -5,8 +5,9 @@ import java.util.Map;
 
 /**
  * The state of a connection that sends more than its turns can serve, since one of its requests has
- * waited in vain. Its queue is kept short, and the excess is refused on arrival. Otherwise each
- * refusal would cost almost as much time and memory as a served request. Not thread-safe.
+ * waited as long as its caller would, or has found the queue full. Its queue is kept short, and the
+ * excess is refused on arrival. Otherwise each refusal would cost almost as much time and memory as
+ * a served request. Not thread-safe.
  */
 final class Shedding {
 
@@ -64,9 +65,13 @@ final class Shedding {
     return refuses;
   }
 
+  /** Returns whether such requests are shed. One short deadline must not harm patient requests. */
+  boolean concerns(long waitNanosMax) {
+    return waitNanosMax / 2 <= vainNanos;
+  }
+
   private boolean isExcess(long bytesAhead, long waitNanosMax) {
-    // One short deadline must not cause the refusal of patient requests.
-    if (waitNanosMax / 2 > vainNanos
+    if (!concerns(waitNanosMax)
         || bytesAhead <= WAIT_SHARE * waitNanosMax * servedBytes / AVERAGED_NANOS) {
       return false;
     }

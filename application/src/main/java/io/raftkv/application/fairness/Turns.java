@@ -99,6 +99,11 @@ record Turns(Fairness fairness, Caller caller, ClientRequest request) {
     }
 
     @Override
+    long patienceNanos() {
+      return fairness.patienceNanos(request.connection().nanosLeft());
+    }
+
+    @Override
     void start(boolean hasWaited) {
       if (hasWaited) {
         later(this::runUnlessGone);

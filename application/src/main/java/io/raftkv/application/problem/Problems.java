@@ -313,6 +313,14 @@ public final class Problems {
         "the bodies of other requests take all the memory there is; retry later");
   }
 
+  /** Returns the problem of a request that stopped arriving while others needed its memory. */
+  public static Problem requestStalled() {
+    return new Problem(
+        Kind.UNAVAILABLE,
+        "request_timeout",
+        "the request stopped arriving while others waited; send it again");
+  }
+
   /** Returns the problem of a request that has not arrived in this time. */
   public static Problem requestTooSlow(Duration limit) {
     return new Problem(

@@ -145,10 +145,10 @@ final class PasswordAttemptsTest {
     int most = PasswordAttempts.WAITING_MAX;
     login(LIMIT + most, "ann", "a", "right");
     login(1, "ann", "b", "x".repeat(1_000));
-    assertEquals(most / 2 + 1, replies.size());
-    login(most / 2, "ann", "b", "right");
+    assertEquals(most / 8 + 1, replies.size());
+    login(most / 8, "ann", "b", "right");
     login(1, "ann", "c", "right");
-    assertEnd(LIMIT + most, 0, most / 2 + 2);
+    assertEnd(LIMIT + most, 0, most / 8 + 2);
   }
 
   @Test

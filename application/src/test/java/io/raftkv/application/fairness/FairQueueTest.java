@@ -99,6 +99,11 @@ final class FairQueueTest {
     }
 
     @Override
+    long patienceNanos() {
+      return 2 * waitNanosMax();
+    }
+
+    @Override
     void start(boolean hasWaited) {
       int whole = client.cost + client.hiddenCost;
       freeAt = Math.max(freeAt, time.nanoTime()) + 1_000L * whole;
@@ -190,9 +195,9 @@ final class FairQueueTest {
   }
 
   @Test
-  void waitingEndsInTime() {
+  void aBurstWaitsAsLongAsItsCaller() {
     Client client = new Client("a", 3_000);
-    client.waitMax = Duration.ofMillis(100);
+    client.waitMax = Duration.ofMillis(50);
     client.distance = Duration.ofHours(1);
     var _ = client.run(10);
     time.advance(99);
@@ -200,6 +205,15 @@ final class FairQueueTest {
     time.advance(1);
     assertEquals(8, client.refused);
     assertEquals(0, queue.waitingBytes());
+  }
+
+  @Test
+  void aBurstThatTakesMoreThanHalfOfItsCallersTimeIsServedWhole() {
+    Client client = new Client("a", 1_000);
+    client.waitMax = Duration.ofMillis(250);
+    client.offer(450, 1, Duration.ZERO);
+    time.advance(500);
+    assertEquals(450_000, client.served);
   }
 
   @Test

@@ -115,6 +115,7 @@ final class FairStoreTest {
   @Test
   void aRefusedWriteNeverReachesTheStore() {
     var _ = put();
+    nanosLeft = 200_000_000;
     CompletableFuture<WriteReply> late = put();
     time.advance(200);
     started.getFirst().complete(WRITTEN);
@@ -125,12 +126,14 @@ final class FairStoreTest {
   }
 
   @Test
-  void aRequestWaitsForHalfOfItsDeadlineAtMost() {
+  void aRequestIsRefusedJustBeforeItsDeadline() {
     var _ = put();
     var _ = put(); // waits with a later deadline
-    nanosLeft = 100_000_000;
+    nanosLeft = 105_000_000;
     CompletableFuture<WriteReply> late = put();
-    time.advance(50);
+    time.advance(99);
+    assertFalse(late.isDone());
+    time.advance(1);
     assertEquals(OVERLOADED, late.getNow(null));
   }
 

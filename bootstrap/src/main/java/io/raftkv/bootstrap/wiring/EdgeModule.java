@@ -64,7 +64,7 @@ interface EdgeModule {
         new Fairness(
             FairnessOptions.of(
                 Runtime.getRuntime().availableProcessors(),
-                heap.requestBytes(),
+                heap.waitingBytes(),
                 configuration.value(Settings.WRITE_TIMEOUT).dividedBy(2)),
             range -> ShardSpan.estimateKeys(range, groups),
             factory::isBusy,

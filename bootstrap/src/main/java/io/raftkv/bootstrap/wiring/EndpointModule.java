@@ -140,7 +140,7 @@ interface EndpointModule {
         slow,
         load,
         responseBudget,
-        new ByteBudget(heap.requestBytes()),
+        new ByteBudget(heap.requestBytes(), environment.scheduler()),
         standby,
         standbyFeed);
   }

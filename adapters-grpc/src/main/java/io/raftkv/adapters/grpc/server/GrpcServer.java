@@ -1,15 +1,18 @@
 package io.raftkv.adapters.grpc.server;
 
+import io.grpc.Attributes;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.ServerTransportFilter;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.raftkv.application.admission.ConnectionLimit;
 import io.raftkv.application.admission.UseCases;
 import io.raftkv.application.api.Refusal;
+import io.raftkv.application.budget.ByteBudget;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.application.problem.Problems;
 import java.io.IOException;
@@ -120,6 +123,7 @@ public final class GrpcServer {
       NettyServerBuilder builder =
           builder(addresses.get(i))
               .addStreamTracerFactory(requests)
+              .addTransportFilter(flowControl(useCases.requestBudget()))
               .addServices(services)
               .intercept(new WatchBatching(sockets));
       ports.get(i).transport().accept(builder, services);
@@ -128,11 +132,26 @@ public final class GrpcServer {
     }
   }
 
+  private ServerTransportFilter flowControl(ByteBudget budget) {
+    return new ServerTransportFilter() {
+      @Override
+      public Attributes transportReady(Attributes connection) {
+        sockets
+            .connectionOf(connection)
+            .ifPresent(
+                channel ->
+                    StreamWindows.install(
+                        channel, new ConnectionTurns(RequestMemory.clientOf(channel), budget)));
+        return connection;
+      }
+    };
+  }
+
   private static NettyServerBuilder builder(SocketAddress address) {
     return NettyServerBuilder.forAddress(address)
         .directExecutor() // no call blocks
         // A window that adapts itself costs a ping and its response for most small requests.
-        .flowControlWindow(NettyServerBuilder.DEFAULT_FLOW_CONTROL_WINDOW)
+        .flowControlWindow(StreamWindows.STREAM_BYTES)
         .maxInboundMetadataSize(METADATA_BYTES_MAX)
         .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
         .keepAliveTime(KEEPALIVE.toMillis(), TimeUnit.MILLISECONDS)

@@ -11,7 +11,11 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.raftkv.application.admission.ClientNetwork;
+import io.raftkv.application.budget.BodyTurn;
 import io.raftkv.application.budget.ByteBudget;
+import io.raftkv.application.fairness.ClientId;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.application.problem.Problems;
 import java.net.InetSocketAddress;
@@ -26,10 +30,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts request messages in the node's budget while their bytes arrive, and refuses the calls that
- * do not fit. They cannot wait instead, since gRPC buffers a whole window for each stream. Only a
- * tracer sees the parts of a message, so a server needs this object as its tracer factory and as an
- * interceptor. Thread-safe.
+ * Counts request messages in the node's budget. A large message waits for a {@link BodyTurn}, while
+ * {@link StreamWindows} holds it back. Bytes that arrive unasked are counted as they come, and a
+ * call is refused only if those do not fit. Only a tracer sees the parts of a message, so a server
+ * needs this object as its tracer factory and as an interceptor. Thread-safe.
  */
 public final class RequestMemory extends ServerStreamTracer.Factory implements ServerInterceptor {
   /** The time in which a counted message must arrive, so that no stalled client keeps memory. */
@@ -64,7 +68,7 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
 
   @Override
   public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
-    return new Request();
+    return new Request(StreamWindows.opening());
   }
 
   @Override
@@ -116,6 +120,16 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
     };
   }
 
+  /** Returns the client that a connection takes turns as, since its caller is not known yet. */
+  @SuppressWarnings("exports") // the JSON gateway uses the same Netty
+  public static ClientId clientOf(Channel channel) {
+    return new ClientId(
+        channel.remoteAddress() instanceof InetSocketAddress remote
+            ? ClientNetwork.of(remote.getAddress())
+            : "",
+        channel.id());
+  }
+
   private static Object connection(ServerCall<?, ?> call) {
     return call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)
             instanceof InetSocketAddress address
@@ -126,14 +140,20 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
   /** The current message of a call. The message of a short call counts until the call has ended. */
   private final class Request extends ServerStreamTracer {
     private final ByteBudget.Share share = budget.newShare();
+    private final StreamWindows.@Nullable Window window;
     private volatile @Nullable ServerCall<?, ?> call;
     private volatile boolean isRefused;
     // Guarded by this.
     private @Nullable CompletableFuture<Boolean> arrival;
+    private @Nullable LargeMessage large;
     private long heldBytes;
     private long wireBytes;
     private long plainBytes;
     private boolean isClosed;
+
+    Request(StreamWindows.@Nullable Window window) {
+      this.window = window;
+    }
 
     @Override
     public Context filterContext(Context context) {
@@ -144,11 +164,32 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
     public synchronized void inboundMessage(int number) {
       wireBytes = 0;
       plainBytes = 0;
+      long bytes = window == null ? 0 : window.bytesIfLarge(number);
+      // A call with one message fails at the end of a second.
+      if (window != null && bytes > 0 && large == null && !isRefused && !isClosed) {
+        large = new LargeMessage(window, bytes);
+        window.close();
+        window.turns().add(large, bytes);
+      }
+    }
+
+    @Override
+    public synchronized void inboundMessageRead(int number, long wireSize, long plainSize) {
+      if (large != null && !large.hasBegun) { // an early stream has HTTP/2's own, larger window
+        large.end();
+        large = null;
+        count();
+      } else if (large != null && large.turn != null) {
+        large.turn.arrived(large.bytes);
+      }
     }
 
     @Override
     public synchronized void inboundWireSize(long bytes) {
       wireBytes += bytes;
+      if (large != null && large.turn != null) {
+        large.turn.progressed();
+      }
       count();
     }
 
@@ -168,10 +209,12 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
       if (isRefused || isClosed) {
         return;
       }
-      long bytes = Math.max(wireBytes, plainBytes);
+      boolean waits = large != null && !large.hasBegun;
+      long size = Math.max(wireBytes, plainBytes);
+      long bytes = large == null || waits ? size : size - large.bytes;
       if (!share.resize(bytes) || !hold(bytes > ByteBudget.SMALL_BYTES ? bytes : 0)) {
         refuse(Problems.noMemoryForRequest());
-      } else if (arrival == null && bytes > ByteBudget.SMALL_BYTES) {
+      } else if (arrival == null && !waits && (large != null || size > ByteBudget.SMALL_BYTES)) {
         arrival = new CompletableFuture<>();
         var _ =
             arrival
@@ -195,6 +238,10 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
     private synchronized void release() {
       share.release();
       var _ = hold(0);
+      if (large != null) {
+        large.end();
+        large = null;
+      }
     }
 
     private synchronized void refuse(Problem why) {
@@ -220,6 +267,73 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
       isClosed = true;
       stopTimer();
       release();
+    }
+
+    /** A message that exceeds its stream's window. Its fields are guarded by the request. */
+    private final class LargeMessage implements Runnable, BodyTurn.Listener {
+      private final StreamWindows.Window stream;
+      private final long bytes;
+      private @Nullable BodyTurn turn;
+      private volatile boolean hasBegun;
+      private boolean hasEnded;
+
+      LargeMessage(StreamWindows.Window stream, long bytes) {
+        this.stream = stream;
+        this.bytes = bytes;
+      }
+
+      /** Asks the node for the turn, once the connection may. */
+      @Override
+      public void run() {
+        synchronized (Request.this) {
+          if (!hasEnded) {
+            turn = budget.awaitTurn(stream.turns().client(), bytes, this);
+          }
+        }
+      }
+
+      @Override
+      public void begun() {
+        hasBegun = true; // at once, or the first bytes would count twice
+        later(
+            () -> {
+              stream.open(bytes);
+              count();
+            });
+      }
+
+      @Override
+      public void refused() {
+        later(() -> refuse(Problems.noMemoryForRequest()));
+      }
+
+      @Override
+      public void stalled() {
+        later(() -> refuse(Problems.requestStalled()));
+      }
+
+      private void later(Runnable step) {
+        stream.later(
+            () -> {
+              synchronized (Request.this) {
+                if (!hasEnded) {
+                  step.run();
+                }
+              }
+            });
+      }
+
+      void end() {
+        hasEnded = true;
+        if (turn != null) {
+          turn.end();
+        }
+        stream.later(
+            () -> {
+              stream.reset();
+              stream.turns().remove(this, bytes);
+            });
+      }
     }
   }
 }

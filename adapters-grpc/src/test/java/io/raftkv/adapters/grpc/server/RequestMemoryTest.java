@@ -21,6 +21,7 @@ import io.raftkv.application.budget.ByteBudget;
 import io.raftkv.protocol.v1.KVGrpc;
 import io.raftkv.protocol.v1.PutRequest;
 import io.raftkv.protocol.v1.PutResponse;
+import io.raftkv.testkit.time.RealTime;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,7 +51,7 @@ final class RequestMemoryTest {
 
   @Test
   void aMessageThatStallsLosesItsMemoryAndItsHandlerIsCancelled() throws Exception {
-    ByteBudget budget = new ByteBudget(1 << 20);
+    ByteBudget budget = new ByteBudget(1 << 20, RealTime.SCHEDULER);
     RequestMemory memory =
         new RequestMemory(budget, Duration.ofMillis(1), _ -> false, UnaryResponder::error);
     ServerStreamTracer tracer = memory.newServerStreamTracer("Put", new Metadata());
@@ -80,7 +81,7 @@ final class RequestMemoryTest {
   @ParameterizedTest
   @ValueSource(ints = {100, 100_000})
   void aWholeMessageWithoutTheEndOfItsRequestLosesItsMemory(int wireBytes) throws Exception {
-    ByteBudget budget = new ByteBudget(1 << 20);
+    ByteBudget budget = new ByteBudget(1 << 20, RealTime.SCHEDULER);
     RequestMemory memory =
         new RequestMemory(budget, Duration.ofMillis(100), _ -> false, UnaryResponder::error);
     ServerStreamTracer tracer = memory.newServerStreamTracer("Put", new Metadata());
@@ -103,7 +104,7 @@ final class RequestMemoryTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void onlyAShortCallKeepsItsMemoryUntilItEnds(boolean isLongLived) throws Exception {
-    ByteBudget budget = new ByteBudget(1 << 20);
+    ByteBudget budget = new ByteBudget(1 << 20, RealTime.SCHEDULER);
     RequestMemory memory =
         new RequestMemory(budget, Duration.ofHours(1), _ -> isLongLived, UnaryResponder::error);
     ServerStreamTracer tracer = memory.newServerStreamTracer("Put", new Metadata());
@@ -168,7 +169,7 @@ final class RequestMemoryTest {
 
   @Test
   void oneConnectionLeavesMemoryForOthers() throws Exception {
-    ByteBudget budget = new ByteBudget(1_000_000);
+    ByteBudget budget = new ByteBudget(1_000_000, RealTime.SCHEDULER);
     RequestMemory memory =
         new RequestMemory(budget, Duration.ofHours(1), _ -> false, UnaryResponder::error);
     for (int round = 0; round < 2; round++) {
@@ -186,7 +187,7 @@ final class RequestMemoryTest {
         tracer.inboundWireSize(10_000);
         open.add(tracer);
       }
-      assertEquals(890_000, budget.taken());
+      assertEquals(660_000, budget.taken());
       open.forEach(tracer -> tracer.streamClosed(Status.OK));
     }
   }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.budget.ByteBudget;
+import io.raftkv.testkit.time.RealTime;
 import java.nio.ByteBuffer;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -17,7 +18,7 @@ final class BodyBufferTest {
   private static final int KIB = 1024;
   private static final int MIB = 1024 * KIB;
 
-  private final ByteBudget budget = new ByteBudget(8L * MIB);
+  private final ByteBudget budget = new ByteBudget(8L * MIB, RealTime.SCHEDULER);
 
   /** Writes the bytes into the buffer, in pieces of random sizes. */
   private static void arrive(BodyBuffer buffer, byte[] bytes, Random random) {

@@ -16,9 +16,8 @@ import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hashes and verifies passwords with Bouncy Castle's bcrypt. The work runs on half as many threads
- * as there are processors, so that the store keeps the other half. When its short queue is full,
- * attempts are refused.
+ * Hashes and verifies passwords with Bouncy Castle's bcrypt. The work runs on as many threads as
+ * there are processors. When its short queue is full, attempts are refused.
  */
 public final class BcryptPasswords implements Passwords, AutoCloseable {
   /** The version of bcrypt without known flaws. */
@@ -49,11 +48,7 @@ public final class BcryptPasswords implements Passwords, AutoCloseable {
    *     time
    */
   public BcryptPasswords(int cost) {
-    this(
-        cost,
-        Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
-        IDLE,
-        OpenBSDBCrypt::checkPassword);
+    this(cost, Runtime.getRuntime().availableProcessors(), IDLE, OpenBSDBCrypt::checkPassword);
   }
 
   BcryptPasswords(int cost, int threadsMax, Duration idle, Check check) {

@@ -31,6 +31,12 @@ public final class OverloadGoals {
   /** The greedy clients. Those that may end nodes or remove the keys come last. */
   private enum Case {
     NONE("no greedy client", ""),
+    BURST_SMALL_PUTS("a burst of 10,000 small puts", ""),
+    BURST_LARGE_PUTS("a burst of 300 puts of 400 kB", ""),
+    BURST_JSON_PUTS("a burst of 200 puts of 500 kB as JSON", ""),
+    BURST_LISTS("a burst of 200 lists of namespaces", ""),
+    BURST_WATCHES("a burst of 1,000 watches of namespaces from the past", ""),
+    BURST_LOGINS("a burst of 100 logins", ""),
     SMALL_PUTS("5,000 small puts at once", "puts"),
     LOGINS("wrong logins", "checked guesses"),
     NARROW_WATCHES("10,000 watches of namespaces from the past", "events"),
@@ -46,6 +52,10 @@ public final class OverloadGoals {
     Case(String title, String work) {
       this.title = title;
       this.work = work;
+    }
+
+    boolean isBurst() {
+      return name().startsWith("BURST_");
     }
 
     @Override
@@ -149,7 +159,7 @@ public final class OverloadGoals {
         load(
             servers,
             "overload",
-            effort.choose(greedy == Case.TENFOLD ? 24 : 8, 2),
+            greedy.isBurst() ? 1 : effort.choose(greedy == Case.TENFOLD ? 24 : 8, 2),
             "-case=" + greedy,
             "-top=" + (isOurs ? servers.clientUri(0) : ""),
             "-pids="
@@ -184,6 +194,11 @@ public final class OverloadGoals {
       return;
     }
     row(of, "… normal again after, s", "recovery", Goal.atMost(1));
+    if (of.isBurst()) {
+      row(of, "… the burst's errors", "greedy_failed", Goal.atMost(0));
+      row(of, "… the burst's time, s", "greedy_seconds", Goal.ratioAtMost(1.5));
+      return;
+    }
     row(of, "… first in `top` after, s", "top", Goal.atMost(5));
     row(of, "… the greedy client's " + of.work + "/s", "rate", Goal.NONE);
     switch (of) {

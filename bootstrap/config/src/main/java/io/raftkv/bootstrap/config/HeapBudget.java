@@ -12,8 +12,9 @@ import java.util.Set;
 /**
  * The division of a server's heap, in bytes. No other class of the server knows the heap's size.
  *
- * <p>The server itself, the keys, their history and the requests come first. The {@link Buffer
- * buffers} divide what is left. Everything fits at the same time, with these overlaps:
+ * <p>The server itself, the keys, their history, the requests and their queues come first. The
+ * {@link Buffer buffers} divide what is left. Everything fits at the same time, with these
+ * overlaps:
  *
  * <ul>
  *   <li>The history is a part of the old values that a snapshot may keep.
@@ -172,6 +173,11 @@ public record HeapBudget(long maxBytes, long heapBytes, Configuration configurat
     return Math.max(heapBytes / 16, 8 * EtcdSettings.plannedRequestBytes(configuration));
   }
 
+  /** Returns the limit for the requests that wait for their turns at the store. */
+  public long waitingBytes() {
+    return Math.min(heapBytes / 16, leftBytes() / 5);
+  }
+
   /** Returns the limit of a buffer that is the same with and without shards. */
   public long limit(Buffer buffer) {
     return limit(buffer, true);
@@ -192,10 +198,14 @@ public record HeapBudget(long maxBytes, long heapBytes, Configuration configurat
   }
 
   private long partBytes() {
+    return (leftBytes() - waitingBytes()) / buffers().stream().mapToInt(one -> one.parts).sum();
+  }
+
+  private long leftBytes() {
     long server = Math.min(SERVER_BYTES, heapBytes / 4);
     long left = heapBytes - server - safeQuotaBytes() - heapBytes / 8 - requestBytes();
     // Only requests that are too large for the heap leave less than an eighth.
-    return Math.max(heapBytes / 8, left) / buffers().stream().mapToInt(one -> one.parts).sum();
+    return Math.max(heapBytes / 8, left);
   }
 
   /** Returns the buffers that this node has. */

@@ -54,7 +54,7 @@ final class HeapBudgetTest {
 
   /** Returns the most that all users of the limits can take at the same time. */
   private static long peakBytes(HeapBudget heap, boolean hasShards) {
-    long sum = heap.quotaBytes() + heap.imageBytes() + heap.requestBytes();
+    long sum = heap.quotaBytes() + heap.imageBytes() + heap.requestBytes() + heap.waitingBytes();
     for (Buffer buffer : heap.buffers()) {
       long limit = heap.limit(buffer, hasShards);
       sum +=

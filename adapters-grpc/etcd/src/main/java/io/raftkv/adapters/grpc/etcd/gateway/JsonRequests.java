@@ -8,49 +8,152 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.FullHttpMessage;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpContent;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMessage;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpObjectAggregator;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpUtil;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.LastHttpContent;
 import io.raftkv.adapters.grpc.etcd.call.EtcdErrors;
 import io.raftkv.adapters.grpc.etcd.call.EtcdException;
 import io.raftkv.adapters.grpc.server.RequestMemory;
+import io.raftkv.application.budget.BodyTurn;
 import io.raftkv.application.budget.ByteBudget;
+import io.raftkv.application.fairness.ClientId;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.application.problem.Problems;
+import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the HTTP requests of one connection to the JSON gateway, and counts their bodies in the
- * node's budget. A refused request goes on at once, with an {@link EtcdException} as its decoder
- * result. Only the connection's thread uses this class.
+ * node's budget. The connection is not read while a large body waits for its {@link BodyTurn}. A
+ * refused request goes on at once, with an {@link EtcdException} as its decoder result. Only the
+ * connection's thread uses this class.
  */
 final class JsonRequests extends HttpObjectAggregator {
-  private final ByteBudget.Share share;
-  private final Queue<Integer> unanswered = new ArrayDeque<>(); // the sizes of whole requests
-  private long unansweredBytes;
-  private int arrivingBytes;
+  /** The largest body that needs no turn. */
+  private static final int UNASKED_BYTES = 32 << 10;
+
+  private final ByteBudget budget;
+  private final ByteBudget.Share share; // for the bytes without a turn
+  private final Queue<Body> unanswered = new ArrayDeque<>();
+  private Body arriving = new Body();
   private @Nullable Future<?> timeout;
 
   JsonRequests(ByteBudget budget, int maxBodyBytes) {
     super(maxBodyBytes);
+    this.budget = budget;
     this.share = budget.newShare();
+  }
+
+  /** The memory of one request. */
+  private final class Body implements BodyTurn.Listener {
+    private int bytes;
+    private int bytesBeforeTurn;
+    private @Nullable BodyTurn turn;
+    private boolean hasBegun;
+
+    boolean waits() {
+      return turn != null && !hasBegun;
+    }
+
+    int bytesWithoutTurn() {
+      return hasBegun ? bytesBeforeTurn : bytes;
+    }
+
+    @Override
+    public void begun() {
+      later(
+          () -> {
+            hasBegun = true;
+            var _ = count();
+            startTimer();
+            ctx().channel().config().setAutoRead(true);
+          });
+    }
+
+    @Override
+    public void refused() {
+      later(() -> giveUp(Problems.noMemoryForRequest()));
+    }
+
+    @Override
+    public void stalled() {
+      later(() -> giveUp(Problems.requestStalled()));
+    }
+
+    private void later(Runnable step) {
+      try {
+        ctx()
+            .executor()
+            .execute(
+                () -> {
+                  if (equals(arriving)) {
+                    step.run();
+                  }
+                });
+      } catch (RejectedExecutionException _) {
+        // The server has stopped, and has closed the connection.
+      }
+    }
+
+    void release() {
+      if (turn != null) {
+        turn.end();
+        turn = null;
+      }
+    }
   }
 
   @Override
   protected void aggregate(FullHttpMessage request, HttpContent part) throws Exception {
     super.aggregate(request, part);
-    arrivingBytes = request.content().readableBytes();
+    arriving.bytes = request.content().readableBytes();
     if (!part.content().isReadable()) {
       return; // the empty last part is a constant, which cannot carry a refusal
     }
-    if (!share.resize(unansweredBytes + arrivingBytes)) {
+    if (!count()) {
       refuse(part, Problems.noMemoryForRequest());
-    } else if (timeout == null && !(part instanceof LastHttpContent)) {
-      long millis = RequestMemory.READ_TIMEOUT.toMillis();
-      timeout = ctx().executor().schedule(this::giveUp, millis, TimeUnit.MILLISECONDS);
+    } else if (arriving.turn != null) {
+      arriving.turn.progressed();
+    } else if (!(part instanceof LastHttpContent)) {
+      awaitRest(HttpUtil.getContentLength(request, (long) maxContentLength()));
+    }
+  }
+
+  private boolean count() {
+    long bytes = arriving.bytesWithoutTurn();
+    for (Body body : unanswered) {
+      bytes += body.bytesWithoutTurn();
+    }
+    return share.resize(bytes);
+  }
+
+  /**
+   * Continues with a body that has not come in one piece.
+   *
+   * @param expectedBytes its length, or the greatest one if the client has not named it
+   */
+  private void awaitRest(long expectedBytes) {
+    if (arriving.bytes <= ByteBudget.SMALL_BYTES || expectedBytes <= UNASKED_BYTES) {
+      startTimer();
+      return;
+    }
+    stopTimer(); // the wait is not the client's fault
+    ctx().channel().config().setAutoRead(false);
+    arriving.bytesBeforeTurn = arriving.bytes;
+    ClientId client = RequestMemory.clientOf(ctx().channel());
+    arriving.turn = budget.awaitTurn(client, expectedBytes - arriving.bytes, arriving);
+  }
+
+  @Override
+  public void channelReadComplete(ChannelHandlerContext context) throws Exception {
+    if (arriving.waits()) {
+      context.fireChannelReadComplete(); // the aggregator would ask for more
+    } else {
+      super.channelReadComplete(context);
     }
   }
 
@@ -63,6 +166,10 @@ final class JsonRequests extends HttpObjectAggregator {
   @Override
   protected void handleOversizedMessage(ChannelHandlerContext context, HttpMessage head)
       throws Exception {
+    stopTimer();
+    arriving.release(); // a body without a stated length has grown too large
+    arriving = new Body();
+    context.channel().config().setAutoRead(true);
     if (mayRespond()) {
       super.handleOversizedMessage(context, head);
     } else {
@@ -79,11 +186,27 @@ final class JsonRequests extends HttpObjectAggregator {
   }
 
   /** Ends the arriving request as a refused one. */
-  private @Nullable Void giveUp() throws Exception {
+  private void giveUp(Problem why) {
     HttpContent end = new DefaultLastHttpContent();
-    refuse(end, Problems.requestTooSlow(RequestMemory.READ_TIMEOUT));
-    channelRead(ctx(), end);
-    return null;
+    refuse(end, why);
+    try {
+      channelRead(ctx(), end);
+    } catch (Exception e) {
+      ctx().fireExceptionCaught(e);
+    }
+  }
+
+  private void startTimer() {
+    if (timeout == null) {
+      Duration limit = RequestMemory.READ_TIMEOUT;
+      timeout =
+          ctx()
+              .executor()
+              .schedule(
+                  () -> giveUp(Problems.requestTooSlow(limit)),
+                  limit.toMillis(),
+                  TimeUnit.MILLISECONDS);
+    }
   }
 
   private void stopTimer() {
@@ -101,23 +224,32 @@ final class JsonRequests extends HttpObjectAggregator {
   protected void finishAggregation(FullHttpMessage request) throws Exception {
     super.finishAggregation(request);
     stopTimer();
-    unanswered.add(arrivingBytes);
-    unansweredBytes += arrivingBytes;
-    arrivingBytes = 0;
+    if (arriving.waits()) { // the rest had left the client already, or the request is refused
+      arriving.release();
+      ctx().channel().config().setAutoRead(true);
+    } else if (arriving.turn != null) {
+      arriving.turn.arrived((long) arriving.bytes - arriving.bytesBeforeTurn);
+    }
+    unanswered.add(arriving);
+    arriving = new Body();
   }
 
   /** Notes that the oldest whole request has been answered. */
   void answered() {
-    unansweredBytes -= Objects.requireNonNullElse(unanswered.poll(), 0);
-    var _ = share.resize(unansweredBytes + arrivingBytes);
+    Body body = unanswered.poll();
+    if (body != null) {
+      body.release();
+    }
+    var _ = count();
   }
 
   @Override
   public void handlerRemoved(ChannelHandlerContext context) throws Exception {
     stopTimer();
+    unanswered.forEach(Body::release);
     unanswered.clear();
-    unansweredBytes = 0;
-    arrivingBytes = 0;
+    arriving.release();
+    arriving = new Body();
     share.release();
     super.handlerRemoved(context);
   }

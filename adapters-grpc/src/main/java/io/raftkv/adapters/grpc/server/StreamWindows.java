@@ -1,0 +1,196 @@
+package io.raftkv.adapters.grpc.server;
+
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2CodecUtil;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Connection;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameListenerDecorator;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2LocalFlowController;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
+import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * HTTP/2's flow control for the requests of one connection. Each stream has a small window, which
+ * opens for a larger message only once its memory is there. The connection's own window never
+ * closes, so a stream that waits holds up no other. For one event loop.
+ */
+final class StreamWindows extends Http2FrameListenerDecorator {
+
+  /** The bytes that a stream may send unasked. Larger messages cost one more round trip. */
+  static final int STREAM_BYTES = 16 << 10;
+
+  private static final int CONNECTION_BYTES = 1 << 20;
+
+  /** gRPC puts a flag and the length before each message. */
+  private static final int PREFIX_BYTES = 5;
+
+  /** The window of the stream whose call gRPC is creating on this thread. */
+  private static final ThreadLocal<@Nullable Window> OPENING = new ThreadLocal<>();
+
+  private final Channel channel;
+  private final Http2Connection connection;
+  private final Http2LocalFlowController flow;
+  private final Http2Connection.PropertyKey windows;
+  private final ConnectionTurns turns;
+
+  private StreamWindows(Channel channel, Http2ConnectionHandler http2, ConnectionTurns turns) {
+    super(http2.decoder().frameListener());
+    this.channel = channel;
+    this.turns = turns;
+    connection = http2.connection();
+    flow = http2.decoder().flowController();
+    windows = connection.newKey();
+  }
+
+  /** Puts the flow control before gRPC's listener. Call this before the first stream. */
+  static void install(Channel channel, ConnectionTurns turns) {
+    Http2ConnectionHandler http2 = channel.pipeline().get(Http2ConnectionHandler.class);
+    StreamWindows installed = new StreamWindows(channel, http2, turns);
+    http2.decoder().frameListener(installed);
+    installed.resize(installed.connection.connectionStream(), CONNECTION_BYTES);
+  }
+
+  /** Returns the window of the call that is being created; null if it has come in another way. */
+  static @Nullable Window opening() {
+    return OPENING.get();
+  }
+
+  @Override
+  public void onHeadersRead(
+      ChannelHandlerContext context,
+      int id,
+      Http2Headers headers,
+      int dependency,
+      short weight,
+      boolean isExclusive,
+      int padding,
+      boolean isLast)
+      throws Http2Exception {
+    Http2Stream stream = connection.stream(id);
+    if (stream != null && stream.getProperty(windows) == null) {
+      Window window = new Window(stream);
+      var _ = stream.setProperty(windows, window);
+      OPENING.set(window);
+    }
+    try {
+      super.onHeadersRead(context, id, headers, dependency, weight, isExclusive, padding, isLast);
+    } finally {
+      OPENING.set(null);
+    }
+  }
+
+  @Override
+  public int onDataRead(
+      ChannelHandlerContext context, int id, ByteBuf data, int padding, boolean isLast)
+      throws Http2Exception {
+    Http2Stream stream = connection.stream(id);
+    Window window = stream == null ? null : stream.getProperty(windows);
+    if (window != null) {
+      window.findMessages(data);
+    }
+    return super.onDataRead(context, id, data, padding, isLast);
+  }
+
+  /** Only now do early streams get the small window, which they may have used up already. */
+  @Override
+  public void onSettingsAckRead(ChannelHandlerContext context) throws Http2Exception {
+    super.onSettingsAckRead(context);
+    var _ =
+        connection.forEachActiveStream(
+            stream -> {
+              flow.incrementWindowSize(stream, 0);
+              return true;
+            });
+  }
+
+  /** Sets the size to which Netty refills a window once half of it is used; 0 stops that. */
+  private void resize(Http2Stream stream, int bytes) {
+    try {
+      if (stream.state() != Http2Stream.State.CLOSED) {
+        flow.incrementWindowSize(stream, bytes - flow.initialWindowSize(stream));
+      }
+    } catch (Http2Exception e) {
+      channel.pipeline().fireExceptionCaught(e);
+    }
+  }
+
+  /** The window of one stream. */
+  final class Window {
+    private final Http2Stream stream;
+    private int message = -1; // the number of the last message whose prefix has arrived
+    private long messageBytes;
+    private long missingBytes;
+    private int prefixBytes;
+    private int prefix;
+
+    private Window(Http2Stream stream) {
+      this.stream = stream;
+    }
+
+    private void findMessages(ByteBuf data) {
+      for (int at = data.readerIndex(); at < data.writerIndex(); ) {
+        if (missingBytes > 0) {
+          int skipped = (int) Math.min(missingBytes, data.writerIndex() - at);
+          missingBytes -= skipped;
+          at += skipped;
+        } else {
+          prefix = (prefix << Byte.SIZE) | data.getUnsignedByte(at++); // the flag is shifted out
+          if (++prefixBytes == PREFIX_BYTES) {
+            prefixBytes = 0;
+            message++;
+            messageBytes = Integer.toUnsignedLong(prefix);
+            missingBytes = messageBytes;
+          }
+        }
+      }
+    }
+
+    /** Returns the size of this message if it is large and still arriving; otherwise 0. */
+    long bytesIfLarge(int number) {
+      return number == message && missingBytes > 0 && messageBytes > STREAM_BYTES
+          ? messageBytes
+          : 0;
+    }
+
+    /** Lets the client send no more than it may already. */
+    void close() {
+      resize(stream, 0);
+    }
+
+    /** Lets the client send a message of this size. Later ones have the usual window again. */
+    void open(long bytes) {
+      // Netty announces a window only if at least half of it is new.
+      resize(stream, (int) Math.max(bytes + STREAM_BYTES, 2L * Http2CodecUtil.DEFAULT_WINDOW_SIZE));
+      resize(stream, flow.initialWindowSize());
+      channel.flush();
+    }
+
+    /** Gives a stream the usual window again, if its message has arrived while it was closed. */
+    void reset() {
+      if (stream.state() == Http2Stream.State.OPEN
+          && flow.initialWindowSize(stream) == 0
+          && bytesIfLarge(message) == 0) {
+        resize(stream, flow.initialWindowSize());
+        channel.flush();
+      }
+    }
+
+    ConnectionTurns turns() {
+      return turns;
+    }
+
+    /** Runs a step on the connection's thread, unless the server has stopped. For any thread. */
+    void later(Runnable step) {
+      try {
+        channel.eventLoop().execute(step);
+      } catch (RejectedExecutionException _) {
+        // The connection is closed, and its calls have ended.
+      }
+    }
+  }
+}
