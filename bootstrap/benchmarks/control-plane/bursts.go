@@ -88,7 +88,8 @@ func addBurstUsers() {
 	each(4, func(first int) {
 		for w := first; w < burstUsers; w += 4 {
 			user := burstUser(w)
-			must(pb.NewAuthClient(conns[0]).UserAdd(ctx, &pb.AuthUserAddRequest{Name: user.Name, Password: user.Password}))
+			request := &pb.AuthUserAddRequest{Name: user.Name, Password: user.Password}
+			pb.NewAuthClient(conns[w%len(conns)]).UserAdd(ctx, request) // the logins show a failure
 		}
 	})
 }

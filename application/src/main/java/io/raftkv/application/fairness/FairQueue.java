@@ -19,6 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class FairQueue {
   static final Duration TICK = Duration.ofMillis(50);
+
+  /** The time without an end of any work that counts as a stall. */
+  private static final long STALL_NANOS = Duration.ofMillis(500).toNanos();
+
   private static final int IDLE_FLOWS_MAX = 1_024;
 
   // A client may queue so many times the free memory. So some is always left for the next client.
@@ -41,6 +45,8 @@ final class FairQueue {
   private long periodBegan;
   private boolean hasTimer;
   private long refused;
+  private long lastEnd;
+  private long lastStall;
   private long firstDeadline; // no waiting work is overdue before this
 
   /** A request's work, which is either started or refused, once. */
@@ -55,6 +61,7 @@ final class FairQueue {
     private long arrived;
     private long waitNanos;
     private long patienceNanos;
+    private long bytesAhead; // of its connection at its arrival, with itself
     private long began;
     private long period;
     private long round;
@@ -120,6 +127,8 @@ final class FairQueue {
     this.scheduler = scheduler;
     periodBegan = scheduler.nanoTime();
     firstDeadline = periodBegan;
+    lastEnd = periodBegan;
+    lastStall = periodBegan;
   }
 
   private enum Decision {
@@ -138,6 +147,7 @@ final class FairQueue {
 
   private synchronized Decision decide(Work work, long now) {
     age(now);
+    lastEnd = regular.sum() == 0 && waiting.bytes() == 0 ? now : lastEnd; // idle, not stalled
     boolean hasRoom = waiting.bytes() == 0 && regular.sum() < limit.now();
     if (hasRoom && !isShedding) {
       count(work, regular, now);
@@ -183,6 +193,7 @@ final class FairQueue {
     }
     noteDeadline(work);
     connection.add(work, work.bytes, work.cost);
+    work.bytesAhead = connection.bytes();
     waitingBytes = waiting.bytes();
     return Decision.WAIT;
   }
@@ -279,6 +290,12 @@ final class FairQueue {
       if (flow != null) {
         flow.addUnderWay(-work.cost);
       }
+      lastStall = now - lastEnd > STALL_NANOS ? now : lastStall;
+      lastEnd = now;
+      if (flow != null && outgrowsService(work, flow)) {
+        beginShedding(work);
+        setTimer();
+      }
       if (wasServed) {
         limit.observe(now - work.began, work.cost, work.round, work.wasLight, waiting.bytes() > 0);
       }
@@ -298,6 +315,18 @@ final class FairQueue {
       waitingBytes = waiting.bytes();
     }
     due.forEach(next -> next.start(true));
+  }
+
+  /**
+   * Returns whether the wait of this work shows that the last work of its connection will wait in
+   * vain. A wait through a stall shows nothing, since the queue is served faster afterwards.
+   */
+  private boolean outgrowsService(Work work, Flow<Work> connection) {
+    double waited = work.began - work.arrived;
+    return work.bytesAhead > 0
+        && waited >= work.waitNanos
+        && work.arrived - lastStall >= 0
+        && waited * connection.bytes() / work.bytesAhead > 2.0 * work.patienceNanos;
   }
 
   private List<Work> due(long now) {

@@ -4,10 +4,10 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The state of a connection that sends more than its turns can serve, since one of its requests has
- * waited as long as its caller would, or has found the queue full. Its queue is kept short, and the
- * excess is refused on arrival. Otherwise each refusal would cost almost as much time and memory as
- * a served request. Not thread-safe.
+ * The state of a connection that sends more than its turns can serve, since its requests wait in
+ * vain, are bound to, or find the queue full. Its queue is kept short, and the excess is refused on
+ * arrival. Otherwise each refusal would cost almost as much time and memory as a served request.
+ * Not thread-safe.
  */
 final class Shedding {
 

@@ -217,6 +217,24 @@ final class FairQueueTest {
   }
 
   @Test
+  void aQueueThatOutgrowsItsServiceIsShedBeforeAnyCallerHasGone() {
+    Client client = new Client("a", 100);
+    client.waitMax = Duration.ofMillis(20);
+    client.offer(100, 39, Duration.ZERO);
+    assertTrue(queue.isShedding());
+  }
+
+  @Test
+  void aSteadyClientOutlastsAStall() {
+    Client client = new Client("a", 100);
+    client.waitMax = Duration.ofMillis(1_000);
+    freeAt = time.nanoTime() + Duration.ofMillis(1_500).toNanos();
+    client.offer(2, 2_500, Duration.ZERO);
+    time.advance(100);
+    assertEquals(5_000 * 100, client.served);
+  }
+
+  @Test
   void stuckWorkStopsNoOtherWork() {
     Client stuck = new Client("a", LEAST);
     stuck.distance = Duration.ofHours(1);

@@ -31,14 +31,14 @@ public final class OverloadGoals {
   /** The greedy clients. Those that may end nodes or remove the keys come last. */
   private enum Case {
     NONE("no greedy client", ""),
+    SMALL_PUTS("5,000 small puts at once", "puts"),
+    LOGINS("wrong logins", "checked guesses"),
     BURST_SMALL_PUTS("a burst of 10,000 small puts", ""),
     BURST_LARGE_PUTS("a burst of 300 puts of 400 kB", ""),
     BURST_JSON_PUTS("a burst of 200 puts of 500 kB as JSON", ""),
     BURST_LISTS("a burst of 200 lists of namespaces", ""),
     BURST_WATCHES("a burst of 1,000 watches of namespaces from the past", ""),
     BURST_LOGINS("a burst of 100 logins", ""),
-    SMALL_PUTS("5,000 small puts at once", "puts"),
-    LOGINS("wrong logins", "checked guesses"),
     NARROW_WATCHES("10,000 watches of namespaces from the past", "events"),
     TENFOLD("ten times the capacity", "transactions"),
     LARGE_PUTS("puts of 1 MB", "puts"),

@@ -53,9 +53,7 @@ final class EtcdJson {
    * empty message.
    */
   static List<Message> parse(String text, Message prototype, boolean several) {
-    // Each value within another follows one of these characters, which Base64 does not use.
-    if (text.chars().filter(c -> c == '{' || c == '[' || c == ',' || c == ';').count()
-        > VALUES_MAX) {
+    if (mostValuesIn(text) > VALUES_MAX) {
       throw new EtcdException(
           Status.INVALID_ARGUMENT.withDescription(
               "the JSON has more than " + VALUES_MAX + " values"));
@@ -74,6 +72,17 @@ final class EtcdJson {
     } catch (InvalidProtocolBufferException | JsonParseException e) {
       throw new EtcdException(Status.INVALID_ARGUMENT.withDescription(e.getMessage()));
     }
+  }
+
+  /** Each value within another follows one of these characters, which Base64 does not use. */
+  private static int mostValuesIn(String text) {
+    int count = 0;
+    for (char mark : "{[,;".toCharArray()) {
+      for (int at = text.indexOf(mark); at >= 0; at = text.indexOf(mark, at + 1)) {
+        count++;
+      }
+    }
+    return count;
   }
 
   private static Message parse(String text, Message prototype)
