@@ -260,8 +260,9 @@ public final class Settings {
           "raft.heartbeat_timeout",
           SettingType.POSITIVE_DURATION,
           "1.8s",
-          "the shortest time without a heartbeat before a follower calls an election; heartbeats"
-              + " come twice as often");
+          "the shortest time without a heartbeat before a follower calls an election, if the"
+              + " leader's port still accepts connections; heartbeats come twice as often, and the"
+              + " limits for slow syncs grow with it");
 
   public static final Setting<Duration> ELECTION_TIMEOUT =
       plain(
