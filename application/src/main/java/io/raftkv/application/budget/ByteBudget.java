@@ -3,11 +3,13 @@ package io.raftkv.application.budget;
 import io.raftkv.application.fairness.ClientId;
 import io.raftkv.application.port.Scheduler;
 import java.time.Duration;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * A limit on the memory that the whole node uses for one purpose. Callers give back exactly as many
  * bytes as they took. A quarter is for the large requests that take {@linkplain BodyTurn turns}.
+ * Slow clients may fill it for a while, so the smaller of these requests also have a reserve.
  * Thread-safe.
  */
 public final class ByteBudget {
@@ -16,27 +18,36 @@ public final class ByteBudget {
 
   private static final Duration STALL_CHECK = Duration.ofMillis(250);
 
+  /** A request may take this part of the free reserve, which leaves room for smaller ones. */
+  private static final int RESERVE_PARTS = 8;
+
   private final long bytesMax;
   private final AtomicLong taken = new AtomicLong();
 
   private final MemoryPool turns;
+  private final MemoryPool reserve; // nobody waits for it
 
   public ByteBudget(long bytesMax, Scheduler scheduler) {
     this.bytesMax = bytesMax;
+    Object lock = new Object();
+    Executor later = scheduler.delayed(STALL_CHECK, scheduler.pool());
     turns =
-        new MemoryPool(
-            MemoryPool.Use.RESPONSES,
-            bytesMax / 4,
-            new Object(),
-            scheduler::nanoTime,
-            scheduler.delayed(STALL_CHECK, scheduler.pool()));
+        new MemoryPool(MemoryPool.Use.RESPONSES, bytesMax / 4, lock, scheduler::nanoTime, later);
+    reserve =
+        new MemoryPool(MemoryPool.Use.RESPONSES, bytesMax / 8, lock, scheduler::nanoTime, later);
   }
 
   /** Asks for the memory of a request that flow control holds back. The caller ends the turn. */
   public BodyTurn awaitTurn(ClientId client, long bytes, BodyTurn.Listener listener) {
-    BodyTurn turn = new BodyTurn(this, turns, client, listener);
-    turn.await(bytes);
-    return turn;
+    synchronized (turns.lock) {
+      boolean usesReserve =
+          (turns.hasWaiters() || !turns.fits(bytes))
+              && RESERVE_PARTS * bytes
+                  <= Math.min(reserve.limit - reserve.taken(), freeBesidesTurns());
+      BodyTurn turn = new BodyTurn(this, usesReserve ? reserve : turns, client, listener);
+      turn.await(bytes);
+      return turn;
+    }
   }
 
   /** Returns the memory that the requests with a turn may take together. */
@@ -69,8 +80,12 @@ public final class ByteBudget {
    */
   public boolean isFair(long heldBytes) {
     synchronized (turns.lock) {
-      return heldBytes <= 8 * Math.max(0, bytesMax - turns.limit - (taken.get() - turns.taken()));
+      return heldBytes <= 8 * freeBesidesTurns();
     }
+  }
+
+  private long freeBesidesTurns() {
+    return Math.max(0, bytesMax - turns.limit - (taken.get() - turns.taken()));
   }
 
   /** Returns an empty share. */

@@ -66,6 +66,21 @@ final class BodyTurnTest {
   }
 
   @Test
+  void slowRequestsLeaveRoomForSmallerOnes() {
+    List<BodyTurn> turns = new ArrayList<>();
+    for (int i = 0; i < 30; i++) {
+      turns.add(ask("large", 50_000));
+      turns.add(ask("medium", 5_000));
+    }
+    events.clear();
+    turns.add(ask("quiet", 1_000));
+    assertEquals(List.of("quiet"), events);
+    assertTrue(budget.taken() <= 150_000);
+    turns.forEach(BodyTurn::end);
+    assertEquals(0, budget.taken());
+  }
+
+  @Test
   void aTurnNeverExceedsTheBudget() {
     assertTrue(budget.take(390_000));
     ask("a", 20_000).end();
