@@ -114,7 +114,7 @@ public final class EtcdSwap {
   /** Returns whether the folder is ready. */
   private boolean takeStep() throws IOException {
     List<SwapStatus> answers = ask();
-    Step step = SwapRule.next(own, answers);
+    Step step = SwapRule.next(own, folder.committed(), answers);
     boolean hasHadLeader = answers.stream().anyMatch(SwapStatus::hasHadLeader);
     switch (!hasHadLeader && wasHeldByMajority() ? new Step.Start() : step) {
       case Step.Wait(String reason) -> warn(reason, answers);

@@ -156,7 +156,7 @@ public final class SwapCompletion {
       return; // the question itself asks for the admission
     }
     boolean isOutvoted =
-        !(SwapRule.next(status, answers) instanceof Step.Start)
+        !(SwapRule.next(status, own.position(), answers) instanceof Step.Start)
             && answers.stream()
                 .anyMatch(
                     one ->

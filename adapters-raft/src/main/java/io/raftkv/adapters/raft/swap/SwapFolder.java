@@ -16,6 +16,9 @@ public interface SwapFolder {
 
   EtcdPosition position();
 
+  /** Returns the last entry of etcd's log that the member knows to be committed. */
+  EtcdPosition committed();
+
   /** Returns the voters at the end of etcd's log. */
   List<FormerMember> voters();
 

@@ -47,15 +47,19 @@ final class SwapRule {
     record Join(Seed seed) implements Step {}
   }
 
-  /** Returns the step of a member that has had no leader. */
-  static Step next(SwapStatus own, List<SwapStatus> answers) {
+  /**
+   * Returns the step of a member that has had no leader.
+   *
+   * @param committed the last entry of etcd that the member knows to be committed
+   */
+  static Step next(SwapStatus own, EtcdPosition committed, List<SwapStatus> answers) {
     List<SwapStatus> all = new ArrayList<>(List.of(own));
     answers.stream()
         .filter(one -> one.etcdCluster() == own.etcdCluster() && one.stage() != Stage.JOINING)
         .forEach(all::add);
     List<SwapStatus> led = all.stream().filter(SwapStatus::hasHadLeader).toList();
     if (!led.isEmpty()) {
-      return toward(own, led);
+      return toward(own, committed, led);
     }
     SwapStatus ofMajority = holderOf(all, seed -> isHeldByMajority(seed, all));
     if (ofMajority != null) {
@@ -69,11 +73,18 @@ final class SwapRule {
     return compare(own, all);
   }
 
-  private static Step toward(SwapStatus own, List<SwapStatus> led) {
+  private static Step toward(SwapStatus own, EtcdPosition committed, List<SwapStatus> led) {
     if (led.stream().anyMatch(one -> own.holds(one.seed()))) {
       return new Step.Start();
     }
     for (SwapStatus other : led) {
+      if (committed.isAfter(other.position())) {
+        return new Step.Wait(
+            "etcd has run since the swap of "
+                + other.member().name()
+                + ", whose cluster lacks the later writes. To keep them, stop all members of that"
+                + " cluster, put them back to etcd's files, and start them again");
+      }
       // A restore with the same token gives etcd's cluster the same id again.
       if (other.stage() != Stage.ADMITTING
           || (own.position().isNew() && !own.position().equals(other.position()))) {

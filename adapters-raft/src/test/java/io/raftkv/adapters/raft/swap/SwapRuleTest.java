@@ -47,9 +47,12 @@ final class SwapRuleTest {
         Stage.UNDECIDED, new Seed(id, CLUSTER, own.position(), own.voters(), List.of()));
   }
 
+  private static Step next(SwapStatus own, List<SwapStatus> answers) {
+    return SwapRule.next(own, new EtcdPosition(0, 0, 0), answers);
+  }
+
   private static void assertWaits(String why, SwapStatus own, SwapStatus... answers) {
-    String reason =
-        assertInstanceOf(Step.Wait.class, SwapRule.next(own, List.of(answers))).reason();
+    String reason = assertInstanceOf(Step.Wait.class, next(own, List.of(answers))).reason();
     assertTrue(reason.contains(why), reason);
   }
 
@@ -84,8 +87,7 @@ final class SwapRuleTest {
   private Step step(
       List<SwapStatus> all, int at, Predicate<SwapStatus> answers, EtcdPosition committed) {
     SwapStatus own = all.get(at);
-    Step step =
-        SwapRule.next(own, all.stream().filter(one -> !one.equals(own)).filter(answers).toList());
+    Step step = next(own, all.stream().filter(one -> !one.equals(own)).filter(answers).toList());
     switch (step) {
       case Step.Convert _ -> all.set(at, converted(own));
       case Step.Fetch(SwapStatus holder) -> all.set(at, own.with(Stage.UNDECIDED, holder.seed()));
@@ -99,8 +101,7 @@ final class SwapRuleTest {
   @Test
   void aLaterTermBeatsALongerLogAndNobodyConvertsWithoutAMajority() {
     assertWaits("missing: m2 at host:2, m3 at host:3", status(1, 3, 5, 3));
-    assertEquals(
-        new Step.Convert(), SwapRule.next(status(1, 3, 5, 3), List.of(status(2, 2, 9, 3))));
+    assertEquals(new Step.Convert(), next(status(1, 3, 5, 3), List.of(status(2, 2, 9, 3))));
     assertWaits("m1 has the most advanced log", status(2, 2, 9, 3), status(1, 3, 5, 3));
   }
 
@@ -114,7 +115,7 @@ final class SwapRuleTest {
   @Test
   void aSeedBehindTheOwnLogIsNotTaken() {
     SwapStatus outdated = converted(status(2, 2, 5, 3));
-    assertEquals(new Step.Convert(), SwapRule.next(status(1, 3, 7, 3), List.of(outdated)));
+    assertEquals(new Step.Convert(), next(status(1, 3, 7, 3), List.of(outdated)));
   }
 
   @Test
@@ -123,11 +124,20 @@ final class SwapRuleTest {
     SwapStatus admitting = status(2, 2, 5, 3).with(Stage.ADMITTING, seed);
     SwapStatus established = status(3, 2, 5, 3).with(Stage.ESTABLISHED, seed);
     SwapStatus late = status(1, 2, 9, 3);
-    assertEquals(new Step.Join(seed), SwapRule.next(late, List.of(admitting)));
+    assertEquals(new Step.Join(seed), next(late, List.of(admitting)));
     assertWaits("has had a leader", late, admitting, established);
     assertWaits("has had a leader", status(1, 1, 3, 3), admitting);
-    assertEquals(
-        new Step.Start(), SwapRule.next(late.with(Stage.UNDECIDED, seed), List.of(established)));
+    assertEquals(new Step.Start(), next(late.with(Stage.UNDECIDED, seed), List.of(established)));
+  }
+
+  @Test
+  void aMemberWithCommittedEntriesBeyondTheSeedDoesNotJoin() {
+    SwapStatus first = converted(status(2, 2, 5, 3));
+    List<SwapStatus> answers = List.of(first.with(Stage.ADMITTING, first.seed()));
+    SwapStatus late = status(1, 3, 9, 3);
+    assertInstanceOf(Step.Join.class, SwapRule.next(late, first.position(), answers));
+    Step step = SwapRule.next(late, new EtcdPosition(3, 4, 0), answers);
+    assertTrue(assertInstanceOf(Step.Wait.class, step).reason().contains("etcd has run since"));
   }
 
   /** The text is as it was stored. Never change it. */

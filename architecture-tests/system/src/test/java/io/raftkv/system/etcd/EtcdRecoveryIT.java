@@ -282,8 +282,9 @@ final class EtcdRecoveryIT {
     m1.ctl("put", "key", "of etcd");
     String endpoints = "--endpoints=" + m1.clientUrl;
     assertEquals(1, ToolRun.of("check-etcd", endpoints).code());
-    ToolRun check = ToolRun.of("check-etcd", endpoints, "--user=root:secret");
+    ToolRun check = ToolRun.of("check-etcd", endpoints, "--user=root", "--password=secret");
     check.assertSucceeded();
+    assertEquals(2, ToolRun.of("check-etcd", endpoints, "--", "etcd", "--name=m1").code());
     assertTrue(check.out().contains("1 key at revision 2"), check.out());
     m1.save();
     m1.stop();

@@ -85,8 +85,14 @@ public final class CheckEtcdCommand implements Callable<Integer> {
   @Option(
       names = "--user",
       paramLabel = "NAME[:PASSWORD]",
-      description = "a user with the role root. ETCDCTL_PASSWORD may hold the password")
+      description = "a user with the role root")
   private @Nullable String user = System.getenv("ETCDCTL_USER");
+
+  @Option(
+      names = "--password",
+      paramLabel = "PASSWORD",
+      description = "the user's password. ETCDCTL_PASSWORD keeps it from the list of processes")
+  private String password = System.getenv().getOrDefault("ETCDCTL_PASSWORD", "");
 
   @Option(
       names = "--temp-dir",
@@ -109,6 +115,11 @@ public final class CheckEtcdCommand implements Callable<Integer> {
     if ((cert == null) != (key == null)) {
       throw new ToolException(ToolException.USAGE, "--cert and --key need each other");
     }
+    if (!flags.isEmpty() && !flags.getFirst().startsWith("-")) {
+      throw new ToolException(
+          ToolException.USAGE,
+          "after --, give only the flags of a member, not " + flags.getFirst());
+    }
     SwapForecast forecast = new SwapForecast();
     try {
       PemText cas = pem("--cacert", caCert);
@@ -121,9 +132,7 @@ public final class CheckEtcdCommand implements Callable<Integer> {
               cas == null ? null : CaTrust.of(cas.certificates()))) {
         ask(etcd, forecast);
       }
-      if (hasV2Keys(address, TlsContexts.ofClient(cas, chain, secret))) {
-        forecast.addV2Keys();
-      }
+      askV2Api(address, TlsContexts.ofClient(cas, chain, secret), forecast);
     } catch (TlsException e) {
       throw new ToolException(ToolException.USAGE, String.valueOf(e.getMessage()));
     }
@@ -164,7 +173,6 @@ public final class CheckEtcdCommand implements Callable<Integer> {
       try {
         if (user != null) {
           String[] parts = user.split(":", 2);
-          String password = System.getenv().getOrDefault("ETCDCTL_PASSWORD", "");
           etcd.logIn(parts[0], parts.length == 2 ? parts[1] : password);
         }
         forecast.addCluster(etcd.status(), etcd.members());
@@ -180,7 +188,7 @@ public final class CheckEtcdCommand implements Callable<Integer> {
   }
 
   /** An etcd that serves the v2 API, but refuses to list its keys, has at least users there. */
-  private static boolean hasV2Keys(URI address, SSLContext tls)
+  private static void askV2Api(URI address, SSLContext tls, SwapForecast forecast)
       throws IOException, InterruptedException {
     HttpRequest request =
         HttpRequest.newBuilder(address.resolve("/v2/keys/"))
@@ -191,12 +199,14 @@ public final class CheckEtcdCommand implements Callable<Integer> {
       HttpResponse<InputStream> response =
           http.send(request, HttpResponse.BodyHandlers.ofInputStream());
       try (InputStream body = response.body()) {
-        return response.statusCode() == HttpURLConnection.HTTP_UNAUTHORIZED
-            || new String(body.readNBytes(V2_BYTES_MAX), StandardCharsets.UTF_8)
-                .contains("\"nodes\"");
+        String list = new String(body.readNBytes(V2_BYTES_MAX), StandardCharsets.UTF_8);
+        boolean isRefused = response.statusCode() == HttpURLConnection.HTTP_UNAUTHORIZED;
+        if (isRefused || list.contains("\"node\"")) {
+          forecast.addV2Api(isRefused || list.contains("\"nodes\""));
+        }
       }
-    } catch (IOException onlyGrpc) {
-      return false; // --listen-client-http-urls has moved HTTP away; the swap itself warns then
+    } catch (IOException _) {
+      // --listen-client-http-urls has moved HTTP away; the swap itself warns then
     }
   }
 }

@@ -51,6 +51,7 @@ final class EtcdKeys implements OwnedKeys {
   private final Map<Key, Map<Key, KeyChange>> incomplete = new HashMap<>();
 
   private long historyBytesLeft;
+  private long wholeHistoryBytes;
 
   /**
    * Reads and checks all versions.
@@ -107,6 +108,7 @@ final class EtcdKeys implements OwnedKeys {
 
   private void addToHistory(Key key, VersionedValue version) {
     long at = version.modRevision();
+    wholeHistoryBytes += at >= compacted ? CHANGE_BYTES + key.size() : 0;
     if (at >= compacted && historyBytesLeft > 0) {
       changes.computeIfAbsent(at, _ -> new LinkedHashMap<>());
     }
@@ -152,6 +154,11 @@ final class EtcdKeys implements OwnedKeys {
   void compact(long upTo) {
     compacted = upTo;
     changes.headMap(upTo).clear();
+  }
+
+  /** Returns the memory with which no revision of the database's history is left out. */
+  long wholeHistoryBytes() {
+    return wholeHistoryBytes;
   }
 
   /** Returns the number of keys that take memory, with the deleted ones. */

@@ -2,6 +2,7 @@ package io.raftkv.bootstrap.tools.convert;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftkv.adapters.raft.swap.EtcdPosition;
 import io.raftkv.adapters.storage.directory.EtcdFiles;
 import io.raftkv.bolt.DamagedFileException;
 import io.raftkv.bootstrap.tools.context.ToolException;
@@ -46,9 +47,10 @@ final class EtcdLog {
   private static final int EARLIER_CRC = 4;
   private static final int SNAPSHOT = 5;
 
-  // These are numbers of fields: in the metadata, and in both entries and snapshots.
+  // These are numbers of fields: in the metadata, in both entries and snapshots, and in votes.
   private static final int CLUSTER_ID = 2;
   private static final int TERM = 2;
+  private static final int COMMIT = 3;
 
   private static final int POLYNOMIAL = 0x82F63B78;
 
@@ -70,6 +72,7 @@ final class EtcdLog {
   private final CRC32C crc = new CRC32C();
   private long memberId;
   private long lastIndex;
+  private long commit;
 
   /** A receiver of entries. An entry replaces all earlier ones with the same or a higher index. */
   interface Entries {
@@ -266,7 +269,8 @@ final class EtcdLog {
           lastIndex = index; // a leader's snapshot replaces the whole log
         }
       }
-      case VOTE, EARLIER_CRC -> {}
+      case VOTE -> commit = ProtoFields.of(record.getData()).number(COMMIT);
+      case EARLIER_CRC -> {}
       default -> {
         return false;
       }
@@ -293,7 +297,17 @@ final class EtcdLog {
 
   /** Returns the term of the last entry, once the log is read. */
   long lastTerm() {
-    return Math.max(termAt(lastIndex), snapshots.getOrDefault(lastIndex, 0L));
+    return termOf(lastIndex);
+  }
+
+  /** Returns the last entry that is known to be committed, once the log is read. */
+  EtcdPosition committed() {
+    long index = Math.min(commit, lastIndex);
+    return new EtcdPosition(termOf(index), index, 0);
+  }
+
+  private long termOf(long index) {
+    return Math.max(termAt(index), snapshots.getOrDefault(index, 0L));
   }
 
   private static boolean hasOnlyZeros(InputStream in) throws IOException {

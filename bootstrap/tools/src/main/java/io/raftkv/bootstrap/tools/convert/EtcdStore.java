@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 final class EtcdStore {
 
   /** The history may take this part of the heap. */
-  private static final int HISTORY_PARTS = 4;
+  static final int HISTORY_PARTS = 4;
 
   private final EtcdKeys keys;
   private final EtcdAuth auth;

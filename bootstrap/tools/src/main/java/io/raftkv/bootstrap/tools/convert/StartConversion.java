@@ -137,6 +137,11 @@ public final class StartConversion implements SwapFolder {
   }
 
   @Override
+  public EtcdPosition committed() {
+    return etcd.log().committed();
+  }
+
+  @Override
   public List<FormerMember> voters() {
     return isAlone() ? List.of(own) : listed(false, List.of(own));
   }
@@ -253,7 +258,11 @@ public final class StartConversion implements SwapFolder {
   }
 
   private ToolException damaged(IOException e) {
-    return refused(e.getMessage() + "; restore a snapshot with etcdutl, or " + advice());
+    return refused(
+        e.getMessage()
+            + "; if the other members serve, remove this one, wipe it, and add it again. Otherwise"
+            + " restore a snapshot with etcdutl, or "
+            + advice());
   }
 
   private ToolException refused(String why) {

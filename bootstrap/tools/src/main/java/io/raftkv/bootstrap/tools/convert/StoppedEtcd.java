@@ -90,7 +90,8 @@ record StoppedEtcd(
             lacking.put(entry.getIndex(), entry);
             if (room.addAndGet(-entry.getSerializedSize()) < 0) {
               throw new InexactEntryException(
-                  "the entries that its database lacks exceed an eighth of the heap");
+                  "the entries that its database lacks exceed an eighth of the heap (a larger -Xmx"
+                      + " helps)");
             }
           }
         });

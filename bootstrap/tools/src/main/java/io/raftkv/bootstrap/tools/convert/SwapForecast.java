@@ -128,24 +128,34 @@ final class SwapForecast {
             });
     // Keys may take half of the heap, and should fill two thirds of that. In a conversion the
     // history and the entries take three eighths.
-    long heap = NODE_BYTES + Math.max(3 * inHeap.sum(), converting.sum() * 8 / 5);
+    long heap = heapMib(NODE_BYTES + Math.max(3 * inHeap.sum(), converting.sum() * 8 / 5));
     facts.add(
         "Each member needs a heap of %s MiB (KVSTORE_OPTS=-Xmx%1$sm), and %s MiB of free disk beside etcd's files"
             .formatted(
-                Math.max(HEAP_BYTES_MIN, Math.ceilDiv(heap, NODE_BYTES) * NODE_BYTES) / MIB,
+                heap,
                 Math.ceilDiv(
                     Math.max(4 * onDisk.sum(), 2 * databaseBytes) + DISK_BYTES_BESIDES, MIB)));
-    long kept = store.keys().history(0).size();
-    long revisions = store.revision() - Math.max(1, store.compacted() - 1);
-    if (kept < revisions - 1) {
+    addHistory(store.keys().wholeHistoryBytes(), heap);
+  }
+
+  /** Says if a conversion with this heap has too little memory for the history. */
+  void addHistory(long historyBytes, long heapMib) {
+    long neededMib = heapMib(historyBytes * EtcdStore.HISTORY_PARTS);
+    if (neededMib > heapMib) {
       leftBehind.add(
-          "the history before its last %s revisions, with a heap as large as this tool's (%s MiB)"
-              .formatted(kept, Runtime.getRuntime().maxMemory() / MIB));
+          "the oldest history, unless the first start has a heap of %s MiB".formatted(neededMib));
     }
   }
 
-  void addV2Keys() {
-    leftBehind.add("the keys of the v2 API, which RaftKV does not serve");
+  private static long heapMib(long bytes) {
+    return Math.max(HEAP_BYTES_MIN, Math.ceilDiv(bytes, NODE_BYTES) * NODE_BYTES) / MIB;
+  }
+
+  /** Notes that etcd serves the v2 API, whose lists leave out the names that begin with _. */
+  void addV2Api(boolean listsKeys) {
+    leftBehind.add(
+        (listsKeys ? "the keys" : "any hidden keys")
+            + " of the v2 API, which RaftKV does not serve");
   }
 
   /** Checks the flags with which a member runs. */

@@ -78,6 +78,16 @@ final class EtcdLogTest {
   }
 
   @Test
+  void theLastVoteSaysWhichEntryIsCommitted() throws IOException {
+    List.of(1, 2, 3).forEach(index -> entry(index + 1, index));
+    wal.append(3, message(4, 1, 2));
+    write(WalBytes.FIRST_FILE, wal.bytes());
+    EtcdLog log = EtcdLog.ofStopped(new EtcdFiles(folder), null);
+    log.read(0, _ -> {});
+    assertEquals("entry 2 of term 3", log.committed().describe());
+  }
+
+  @Test
   void aLeadersSnapshotReplacesALongerLogOfAnotherTerm() throws IOException {
     List.of(1, 2, 3).forEach(index -> entry(2, index));
     wal.append(5, message(1, 2));

@@ -58,6 +58,12 @@ final class SwapForecastTest {
         "log in again",
         "-Xmx256m",
         "2049 MiB");
-    assertFalse(forecast.lines().toString().contains("the history before"));
+    assertFalse(forecast.lines().toString().contains("the oldest history"));
+  }
+
+  @Test
+  void theHistoryIsJudgedByTheHeapThatIsNamed() {
+    forecast.addHistory(100 << 20, 256);
+    assertSays("the oldest history, unless the first start has a heap of 448 MiB");
   }
 }
