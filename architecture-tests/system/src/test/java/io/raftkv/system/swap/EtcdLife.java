@@ -109,10 +109,10 @@ final class EtcdLife implements AutoCloseable {
   }
 
   private void write() {
-    members.forEach(one -> one.must("maintenance/status", Map.of()));
+    voters().forEach(one -> one.must("maintenance/status", Map.of()));
     var _ = anyVoter().must("kv/put", Map.of("key", SwappedMember.coded("ready")));
     for (int left = random.nextInt(60); left > 0; left--) {
-      workload.send(anyVoter(), random);
+      workload.send(anyVoter(), new Random(random.nextLong())); // a refusal shifts no later step
     }
   }
 
@@ -127,7 +127,7 @@ final class EtcdLife implements AutoCloseable {
           SwappedMember.TIMEOUT,
           "a promotion",
           () -> {
-            SwappedMember at = anyVoter();
+            SwappedMember at = firstVoter();
             return !listed(at, id).path("isLearner").asBoolean()
                 || at.call("root", "cluster/member/promote", Map.of("ID", id)) != null;
           });
@@ -146,7 +146,14 @@ final class EtcdLife implements AutoCloseable {
     members.forEach(one -> Await.until(SwappedMember.TIMEOUT, "a list", () -> lists(one, added)));
     members.add(added);
     startAsNew(added, "existing");
-    var _ = added.must("maintenance/status", Map.of());
+    if (asLearner) { // from 3.6 on, the status needs a login, which a learner refuses
+      Await.until(
+          SwappedMember.TIMEOUT,
+          "a learner's start",
+          () -> listed(firstVoter(), added.peerUrl).has("name"));
+    } else {
+      var _ = added.must("maintenance/status", Map.of());
+    }
     return added;
   }
 
@@ -167,7 +174,11 @@ final class EtcdLife implements AutoCloseable {
   }
 
   private String idOf(SwappedMember member) {
-    return member.must("maintenance/status", Map.of()).path("header").path("member_id").asText();
+    return listed(firstVoter(), member.peerUrl).path("ID").asText();
+  }
+
+  private SwappedMember firstVoter() {
+    return voters().stream().filter(SwappedMember::isRunning).findFirst().orElseThrow();
   }
 
   private void replaceMember() throws IOException {
