@@ -68,11 +68,19 @@ final class EtcdReplay {
 
   private final EtcdStore store;
   private final EtcdAuth auth;
+  private final boolean isSince36;
   private @Nullable StateMachine machine;
   private String user = "";
   private long loginRevision;
 
-  EtcdReplay(EtcdStore store) {
+  /**
+   * Prepares the replay into a store.
+   *
+   * @param isSince36 whether all members ran etcd 3.6 or later, which lets an admin revoke a lease
+   *     even with an outdated login. Of 3.4 and 3.5, only the later patch releases do
+   */
+  EtcdReplay(EtcdStore store, boolean isSince36) {
+    this.isSince36 = isSince36;
     this.store = store;
     auth = store.auth();
   }
@@ -206,7 +214,7 @@ final class EtcdReplay {
   }
 
   private void revoke(long lease) throws InexactEntryException {
-    if (mayWriteKeysOf(lease)) {
+    if ((isSince36 && auth.isAdmin(user)) || mayWriteKeysOf(lease)) {
       run(new Command.RevokeLease(lease));
       store.revoke(lease);
     } else if (auth.isAdmin(user)) { // with a login from before the last change of users or roles

@@ -99,7 +99,7 @@ record StoppedEtcd(
       throw new DamagedFileException("its database is older than its last snapshot");
     }
     EtcdStore store = new EtcdStore(opened);
-    EtcdReplay replay = new EtcdReplay(store);
+    EtcdReplay replay = new EtcdReplay(store, isSince36(opened));
     for (long index = applied + 1; index <= log.lastIndex(); index++) {
       WalEntry entry = lacking.remove(index);
       if (entry == null) {
@@ -108,6 +108,12 @@ record StoppedEtcd(
       replay.apply(entry);
     }
     return store;
+  }
+
+  /** Returns whether the cluster's version, which is the lowest of its members, is 3.6 or later. */
+  static boolean isSince36(EtcdDatabase database) throws IOException {
+    return database.values("cluster").stream()
+        .anyMatch(value -> value.toStringUtf8().matches("3\\.[6-9]\\.0"));
   }
 
   /** Returns the warnings about data that no conversion keeps. */

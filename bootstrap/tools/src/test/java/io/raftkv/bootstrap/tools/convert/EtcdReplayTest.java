@@ -50,7 +50,7 @@ final class EtcdReplayTest {
           EtcdStore.openSnapshot(Files.copy(zip.getPath("snapshot.db"), folder.resolve("db")));
     }
     store = new EtcdStore(database);
-    replay = new EtcdReplay(store);
+    replay = new EtcdReplay(store, false);
     loginRevision = store.auth().revision();
   }
 
@@ -110,6 +110,9 @@ final class EtcdReplayTest {
     var _ = apply("root", 1200, role);
     assertFalse(apply("root", PUT, put("b").build()));
     assertInexact("only some versions", "root", REVOKE, revocation());
+    replay = new EtcdReplay(store, StoppedEtcd.isSince36(database));
+    assertFalse(apply("ann", REVOKE, revocation()));
+    assertTrue(apply("root", REVOKE, revocation()));
   }
 
   @Test
