@@ -165,7 +165,7 @@ final class MessagesTest {
   @Test
   void offlineToolsExistWithTheirOptions() {
     assertAllExist(
-        "(?<= raftkv )[a-z-]+( [A-Z]+| --[a-z0-9-]+)*",
+        "(?<= raftkv )[a-z][a-z-]*( [A-Z]+| --[a-z0-9-]+)*",
         line -> {
           List<String> words = List.of(line.split(" ", -1));
           String help = ToolRun.of(words.getFirst(), "--help").out();
