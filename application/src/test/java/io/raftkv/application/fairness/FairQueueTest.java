@@ -227,7 +227,7 @@ final class FairQueueTest {
   @Test
   void aSteadyClientOutlastsAStall() {
     Client client = new Client("a", 100);
-    client.waitMax = Duration.ofMillis(1_000);
+    client.waitMax = Duration.ofSeconds(1);
     freeAt = time.nanoTime() + Duration.ofMillis(1_500).toNanos();
     client.offer(2, 2_500, Duration.ZERO);
     time.advance(100);
