@@ -187,7 +187,9 @@ final class EtcdRecoveryIT {
     m1.start();
     m1.awaitLine(m2.peerUrl.replace("http://", "") + " still runs etcd");
     m3.stop();
+    m1.stop(); // otherwise it may convert on m3's last answer, as soon as m2 has gone
     m2.stop();
+    m1.start();
     m1.awaitLine("too few voters have answered");
     assertEquals(0, m1.process().terminate());
     m3.startEtcd();
