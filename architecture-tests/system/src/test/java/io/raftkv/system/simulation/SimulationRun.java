@@ -133,7 +133,23 @@ final class SimulationRun implements AutoCloseable {
     }
     await("all nodes have all writes", this::isSettled);
     running().forEach(node -> readAllValues(node.state()));
-    running().forEach(node -> readHistory(node.state()));
+    await(
+        "the histories are read between writes",
+        () -> running().stream().allMatch(node -> readsHistoryUndisturbed(node.state())));
+  }
+
+  /** The last write of a stopped client may arrive during the read, and then moves the floor. */
+  private static boolean readsHistoryUndisturbed(StateMachine state) {
+    long published = state.view().revision();
+    try {
+      readHistory(state);
+      return true;
+    } catch (AssertionError e) {
+      if (state.history().end().revision() <= published) {
+        throw e;
+      }
+      return false;
+    }
   }
 
   /** Each revision has created one key. */
