@@ -8,10 +8,13 @@ import io.raftkv.domain.history.HistoryRecord;
 import io.raftkv.domain.history.Mark;
 import io.raftkv.domain.history.RangeReader;
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.mvcc.KeyChange;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** One read of a watch's next changes from the blocks of the history. It waits for the disk. */
+/** One read of a watch's next changes from the history. It may wait for the disk. */
 final class BlockScan {
   /** The size of a part. A stream may hold one part while it waits for memory. */
   private static final int PART_BYTES = 32 << 10;
@@ -24,6 +27,10 @@ final class BlockScan {
   private final Position start;
   private final long upTo;
   private final List<Step> steps = new ArrayList<>();
+
+  /** The changes of the current record that lie in the watch's ranges. */
+  private final BitSet matches = new BitSet();
+
   private Position at;
   private long room;
 
@@ -40,12 +47,16 @@ final class BlockScan {
     return start;
   }
 
+  List<KeyRange> ranges() {
+    return filter.ranges();
+  }
+
   boolean sharesHistory(BlockScan other) {
     return reader.history().equals(other.reader.history());
   }
 
   /**
-   * Reads for several watches at once, since decoding a block costs far more than filtering it.
+   * Reads for several watches at once, so that each change is decoded and looked up only once.
    * Returns the steps of each scan. The first scan has none if the history lacks its start. Only
    * that scan is sure to advance.
    *
@@ -71,23 +82,78 @@ final class BlockScan {
   }
 
   private static void advance(List<BlockScan> scans, long bytesMax) {
-    List<KeyRange> ranges =
-        scans.stream().flatMap(scan -> scan.filter.ranges().stream()).distinct().toList();
-    RangeReader records = new RangeReader(scans.getFirst().reader, ranges);
+    RangeIndex<BlockScan> index = new RangeIndex<>();
+    scans.forEach(scan -> scan.ranges().forEach(range -> index.add(range, scan)));
+    RangeReader records = new RangeReader(scans.getFirst().reader, index.ranges());
     long left = bytesMax;
-    for (int i = 0; i < LOOKUPS_MAX; i++) {
+    // A read that ends within a block makes the next one decode that block again.
+    for (int i = 0; i < LOOKUPS_MAX && left >= bytesMax / 4; i++) {
       List<BlockScan> open = scans.stream().filter(scan -> !scan.isFull()).toList();
       if (open.isEmpty()) {
         return;
       }
-      for (HistoryRecord record : records.read(open.getFirst()::isAhead)) {
-        for (BlockScan scan : open) {
-          left -= scan.isFull() ? 0 : scan.add(record);
-          if (left < 0) {
-            return;
-          }
+      left = share(records.read(open.getFirst()::isAhead), open, index, left);
+    }
+  }
+
+  /**
+   * Passes records to the scans that they concern, and moves the other scans past them.
+   *
+   * @param bytes the size of all new steps, beyond which the rest is left out
+   * @return what is left of that size
+   */
+  private static long share(
+      List<HistoryRecord> records, List<BlockScan> open, RangeIndex<BlockScan> index, long bytes) {
+    long left = bytes;
+    Mark passed = null;
+    for (int i = 0; i < records.size() && left >= 0; i++) {
+      for (BlockScan scan : concerned(records.get(i), open.getFirst(), index)) {
+        if (left >= 0 && !scan.isFull()) {
+          scan.skipTo(passed);
+          left -= scan.add(records.get(i));
         }
+        scan.matches.clear();
       }
+      passed = left >= 0 ? records.get(i).to() : passed;
+    }
+    for (BlockScan scan : open) {
+      scan.skipTo(passed);
+    }
+    return left;
+  }
+
+  /** Notes the matches of a record. Returns the first scan, and then the others that have any. */
+  private static List<BlockScan> concerned(
+      HistoryRecord record, BlockScan first, RangeIndex<BlockScan> index) {
+    List<BlockScan> concerned = new ArrayList<>();
+    concerned.add(first);
+    List<KeyChange> changes = record.hasKeys() ? record.changes().changes() : List.of();
+    for (int i = 0; i < changes.size(); i++) {
+      int change = i;
+      index.visit(
+          changes.get(i).key(),
+          scan -> {
+            if (scan.matches.isEmpty() && !scan.equals(first)) {
+              concerned.add(scan);
+            }
+            scan.matches.set(change);
+          });
+    }
+    return concerned;
+  }
+
+  private int nextMatch(int from) {
+    int next = matches.nextSetBit(from);
+    return next < 0 ? Integer.MAX_VALUE : next;
+  }
+
+  /** Passes the changes up to a place, of which the watch shows none. */
+  private void skipTo(@Nullable Mark to) {
+    if (to != null && !isFull() && isAhead(to)) {
+      at =
+          to.revision() > upTo || to.left() == 0
+              ? new Position(Math.min(to.revision(), upTo) + 1, 0)
+              : new Position(to.revision(), (int) to.offset());
     }
   }
 
@@ -119,20 +185,19 @@ final class BlockScan {
   private long add(HistoryRecord record) {
     long before = room;
     Mark to = record.to();
-    while (at.revision() <= upTo && isAhead(to)) {
-      if (to.revision() > upTo || (!record.hasKeys() && to.left() == 0)) {
-        at = new Position(Math.min(to.revision(), upTo) + 1, 0);
-      } else if (!record.hasKeys()) {
-        at = new Position(to.revision(), (int) to.offset());
-      } else {
-        int first = (int) to.offset() - record.changes().changes().size();
-        int from = to.revision() == at.revision() ? Math.max(first, at.offset()) : first;
-        Step step = filter.step(record.changes(), first, to.left() == 0, from, PART_BYTES);
-        at = step.next();
-        room -= step.bytes();
-        if (step.signal() != null) {
-          steps.add(step);
-        }
+    if (!record.hasKeys() || to.revision() > upTo) {
+      skipTo(to);
+      return 0;
+    }
+    int first = (int) to.offset() - record.changes().changes().size();
+    while (isAhead(to)) {
+      int from = to.revision() == at.revision() ? Math.max(first, at.offset()) : first;
+      Step step =
+          filter.step(record.changes(), first, to.left() == 0, from, PART_BYTES, this::nextMatch);
+      at = step.next();
+      room -= step.bytes();
+      if (step.signal() != null) {
+        steps.add(step);
       }
     }
     return before - room;

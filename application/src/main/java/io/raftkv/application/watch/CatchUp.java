@@ -18,12 +18,19 @@ import org.jspecify.annotations.Nullable;
  * history. Only the thread of the {@link WatchLoop} uses it, and never waits for the disk.
  */
 final class CatchUp {
+  /** The excess of skipped changes at which a watch leaves the heap to a shared read. */
+  private static final int SKIPPED_MAX = 1024;
+
+  /** The skipped changes that cost as much as a shown one. */
+  private static final int SKIPPED_PER_EVENT = 16;
+
   private final StateMachine stateMachine;
   private final Subscription watch;
   private final WatchReads.Buffer ahead;
   private ChangeHistory history;
   private ChangeFilter filter;
   private @Nullable Changes begun; // without blocks, the next write may drop a large revision
+  private int skipped; // in the heap, beyond what the shown changes are worth
 
   CatchUp(StateMachine stateMachine, Subscription watch, WatchReads.Buffer ahead) {
     this.stateMachine = stateMachine;
@@ -60,6 +67,10 @@ final class CatchUp {
     if (ahead.isReading()) {
       return null;
     }
+    if (ahead.hasEnded() && skipped >= SKIPPED_MAX) {
+      skipped = 0; // the heap may still have what a compaction has just dropped
+      ahead.clear();
+    }
     if (ahead.hasEnded()) {
       return stay(end(ahead.failure()));
     }
@@ -92,11 +103,14 @@ final class CatchUp {
     Position at = watch.position();
     Changes changes =
         begun != null && begun.revision() == at.revision() ? begun : history.cached(at.revision());
-    if (changes != null) {
-      Step step = filter.step(changes, 0, true, at.offset(), Long.MAX_VALUE);
+    if (changes != null && !sharesRead(at)) {
+      Step step = filter.step(changes, at.offset());
       if (!canTake(step)) {
         return null;
       }
+      int shown = step.signal() instanceof WatchSignal.Changed part ? part.shown().size() : 0;
+      skipped =
+          Math.clamp(skipped + step.skipped() - (long) shown * SKIPPED_PER_EVENT, 0, SKIPPED_MAX);
       begun = null;
       if (step.next().offset() > 0) {
         keep(changes);
@@ -114,6 +128,14 @@ final class CatchUp {
       read(at, upTo);
     }
     return null;
+  }
+
+  /** Returns whether the watch shows so little that a read for many watches is cheaper. */
+  private boolean sharesRead(Position at) {
+    return skipped >= SKIPPED_MAX
+        && ahead.hasCompany()
+        && history.hasBlocks()
+        && at.revision() > history.floor();
   }
 
   private void readAhead(long upTo) {

@@ -10,6 +10,7 @@ import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.mvcc.VersionedValue;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The changes that a watch shows, given the ranges that its caller may see. Immutable. */
@@ -38,6 +39,12 @@ record ChangeFilter(WatchQuery query, List<KeyRange> ranges) {
   /** The approximate memory of a decoded change and its signal, besides key and values. */
   static final int CHANGE_BYTES = 320;
 
+  /** Returns the next step within a whole revision, from a position on. */
+  Step step(Changes whole, int from) {
+    return step(
+        whole, 0, true, from, Long.MAX_VALUE, i -> sees(whole.changes().get(i).key()) ? i : i + 1);
+  }
+
   /**
    * Returns the next step within some changes of a revision.
    *
@@ -45,16 +52,25 @@ record ChangeFilter(WatchQuery query, List<KeyRange> ranges) {
    * @param isLast whether the revision ends with these changes
    * @param from the position at which the step begins
    * @param bytesMax the size at which the step ends
+   * @param skip gets the index of one of these changes. Returns it if the key is in the ranges, and
+   *     otherwise a later one with no such key before it
    */
-  Step step(Changes piece, int first, boolean isLast, int from, long bytesMax) {
+  Step step(
+      Changes piece, int first, boolean isLast, int from, long bytesMax, IntUnaryOperator skip) {
     List<KeyChange> shown = new ArrayList<>(1);
     List<Integer> positions = new ArrayList<>(1);
     int end = first + piece.changes().size();
     int at = from;
     long bytes = 0;
-    for (; at < end && at - from < HistoryRecord.PIECE_CHANGES && bytes < bytesMax; at++) {
-      KeyChange change = piece.changes().get(at - first);
-      if (sees(change.key()) && query.wants(change.kind())) {
+    for (int last = from + Math.min(end - from, HistoryRecord.PIECE_CHANGES);
+        at < last && bytes < bytesMax; ) {
+      int next = skip.applyAsInt(at - first);
+      if (next > at - first) {
+        at = first + Math.min(next, last - first);
+        continue;
+      }
+      KeyChange change = piece.changes().get(next);
+      if (query.wants(change.kind())) {
         shown.add(change);
         positions.add(at);
         bytes +=
@@ -63,6 +79,7 @@ record ChangeFilter(WatchQuery query, List<KeyRange> ranges) {
                 + heapBytes(change.now())
                 + heapBytes(change.before());
       }
+      at++;
     }
     boolean hasMore = at < end || !isLast;
     return new Step(

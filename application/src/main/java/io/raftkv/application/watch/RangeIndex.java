@@ -4,6 +4,7 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -64,6 +65,11 @@ final class RangeIndex<T> {
     return order == 0 ? Boolean.compare(other.fromInclusive(), one.fromInclusive()) : order;
   }
 
+  /** Returns the distinct ranges, in any order. */
+  List<KeyRange> ranges() {
+    return List.copyOf(nodes.keySet());
+  }
+
   void add(KeyRange range, T holder) {
     Node<T> node = nodes.get(range);
     if (node == null) {
@@ -121,7 +127,16 @@ final class RangeIndex<T> {
    * visited several times.
    */
   void visit(Key key, Consumer<? super T> visitor) {
-    visit(root, key, visitor);
+    Node<T> tree = root;
+    while (tree != null) {
+      if (tree.range.reachesDownTo(key)) {
+        visitBegun(tree.left, key, visitor);
+        visitIfReaching(tree, key, visitor);
+        tree = tree.right;
+      } else {
+        tree = tree.left;
+      }
+    }
   }
 
   private static KeyRange farther(KeyRange one, KeyRange other) {
@@ -135,16 +150,18 @@ final class RangeIndex<T> {
     return order > 0 || (order == 0 && one.toInclusive()) ? one : other;
   }
 
-  private void visit(@Nullable Node<T> tree, Key key, Consumer<? super T> visitor) {
-    if (tree == null || !tree.farthest.reachesUpTo(key)) {
-      return;
+  /** Visits a subtree in which no range begins after the key. */
+  private void visitBegun(@Nullable Node<T> tree, Key key, Consumer<? super T> visitor) {
+    if (tree != null && tree.farthest.reachesUpTo(key)) {
+      visitBegun(tree.left, key, visitor);
+      visitIfReaching(tree, key, visitor);
+      visitBegun(tree.right, key, visitor);
     }
-    visit(tree.left, key, visitor);
-    if (tree.range.reachesDownTo(key)) {
-      if (tree.range.reachesUpTo(key)) {
-        tree.holders.forEach(visitor);
-      }
-      visit(tree.right, key, visitor);
+  }
+
+  private void visitIfReaching(Node<T> node, Key key, Consumer<? super T> visitor) {
+    if (node.range.reachesUpTo(key)) {
+      node.holders.forEach(visitor);
     }
   }
 }

@@ -3,7 +3,9 @@ package io.raftkv.application.watch;
 import io.raftkv.application.fairness.ClientId;
 import io.raftkv.application.fairness.ClientQueue;
 import io.raftkv.application.watch.ChangeFilter.Step;
+import io.raftkv.domain.key.KeyRange;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
@@ -32,26 +34,80 @@ public final class WatchReads {
 
   private static final long READ_BYTES_MIN = 32 << 10;
   private static final long READ_BYTES_MAX = 1 << 20;
+  private static final long SHARED_READ_BYTES_MAX = 2 << 20;
 
   /** The most watches of a connection that one read serves. */
-  private static final int SCANS_MAX = 128;
+  private static final int SCANS_MAX = 1024;
+
+  /** The most of those with equal ranges. They fill the read's memory at the same changes. */
+  private static final int EQUAL_SCANS_MAX = 128;
 
   private final Executor disk;
   private final long bytesMax;
-  private final ClientQueue<Buffer> waiting = new ClientQueue<>();
+  private final ClientQueue<Connection> waiting = new ClientQueue<>();
   private final Map<ClientId, Connection> connections = new HashMap<>();
   private final SequencedSet<Buffer> filled = new LinkedHashSet<>();
   private long bytes;
   private int running;
   private long arrivals;
 
-  /** The watches of one connection that are behind. */
-  private static final class Connection {
+  /**
+   * The watches of one connection that are behind. They have one read at a time, since a second
+   * would divide them into two groups that decode the same blocks.
+   */
+  private final class Connection {
+    private final ClientId client;
+    private final SequencedSet<Buffer> queue = new LinkedHashSet<>();
     private final NavigableMap<Place, Buffer> scans = new TreeMap<>(Place.ORDER);
     private int buffers;
+    private boolean isBusy; // whether it reads, or waits for its turn
+    private boolean favoursLast;
+
+    Connection(ClientId client) {
+      this.client = client;
+    }
+
+    void askForTurn() {
+      if (!isBusy && !queue.isEmpty()) {
+        isBusy = true;
+        waiting.add(client, this, READ_BYTES_MAX); // even a small result may need many blocks
+      }
+    }
+
+    /** Gives every other turn to the scan that is farthest behind, so that it joins the others. */
+    void takeTurn() {
+      favoursLast = !favoursLast;
+      boolean hasStarted =
+          favoursLast && !scans.isEmpty() && scans.firstEntry().getValue().startRead();
+      while (!hasStarted && !queue.isEmpty()) {
+        hasStarted = queue.removeFirst().startRead();
+      }
+      isBusy = hasStarted;
+    }
+
+    void endTurn() {
+      isBusy = false;
+      askForTurn();
+    }
+
+    /** Returns a waiting scan, and those after it that can share its read. */
+    List<Map.Entry<Place, Buffer>> near(Place own) {
+      Map<List<KeyRange>, Integer> equal = new HashMap<>();
+      List<Map.Entry<Place, Buffer>> near = new ArrayList<>();
+      var later = scans.tailMap(own).entrySet().iterator();
+      for (int i = 0; i < SCANS_MAX && later.hasNext(); i++) {
+        var other = later.next();
+        BlockScan scan = other.getKey().scan();
+        if (own.scan().sharesHistory(scan)
+            && equal.merge(scan.ranges(), 1, Integer::sum) <= EQUAL_SCANS_MAX) {
+          near.add(Map.entry(other.getKey(), other.getValue()));
+        }
+      }
+      return near;
+    }
   }
 
-  /** A waiting scan, with the number of its watch in the queue. */
+  /** A waiting scan, with the number of its arrival. */
   private record Place(BlockScan scan, long arrival) {
     static final Comparator<Place> ORDER =
         Comparator.<Place>comparingLong(place -> place.scan.start().revision())
@@ -87,7 +143,6 @@ public final class WatchReads {
 
   /** The steps that were read for one watch. */
   final class Buffer {
-    private final ClientId client;
     private final Connection connection;
     private final Executor loop;
     private final Runnable resume;
@@ -95,7 +150,6 @@ public final class WatchReads {
     private @Nullable Throwable failure;
     private @Nullable LongFunction<List<Step>> queuedRead;
     private @Nullable Place queuedScan;
-    private long arrival; // 0 unless the buffer is in the queue
     private long ownBytes;
     private boolean isWanted; // whether the result of the read under way still counts
     private boolean isReading;
@@ -108,11 +162,15 @@ public final class WatchReads {
      * @param resume runs after each read
      */
     Buffer(ClientId client, Executor loop, Runnable resume) {
-      connection = connections.computeIfAbsent(client, _ -> new Connection());
+      connection = connections.computeIfAbsent(client, Connection::new);
       connection.buffers++;
-      this.client = client;
       this.loop = loop;
       this.resume = resume;
+    }
+
+    /** Returns whether other watches of the connection are behind, too. */
+    boolean hasCompany() {
+      return connection.buffers > 1;
     }
 
     boolean isReading() {
@@ -130,7 +188,11 @@ public final class WatchReads {
 
     /** Returns the step after which to read ahead; null if no such read is due. */
     @Nullable Step lastIfLow() {
-      return isReading || hasEnded || !waiting.isEmpty() || ownBytes > share(connection)
+      return isReading
+              || hasEnded
+              || connection.isBusy
+              || !waiting.isEmpty()
+              || ownBytes > share(connection)
           ? null
           : steps.peekLast();
     }
@@ -145,17 +207,15 @@ public final class WatchReads {
     /** Queues a scan. It may also run in the turn of another watch. */
     void read(BlockScan scan) {
       enqueue();
-      queuedScan = new Place(scan, arrival);
+      queuedScan = new Place(scan, ++arrivals);
       connection.scans.put(queuedScan, this);
       startReads();
     }
 
     private void enqueue() {
       isReading = true;
-      if (arrival == 0) {
-        arrival = ++arrivals;
-        waiting.add(client, this, READ_BYTES_MAX); // even a small result may need many blocks
-      }
+      connection.queue.add(this);
+      connection.askForTurn();
     }
 
     /** Drops the waiting read, and returns whether there was one. The place in the queue stays. */
@@ -167,24 +227,21 @@ public final class WatchReads {
       return waits;
     }
 
-    private void takeTurn() {
-      arrival = 0;
+    /** Returns whether a read has been waiting. */
+    private boolean startRead() {
       LongFunction<List<Step>> read = queuedRead;
       Place own = queuedScan;
       if (read != null) {
         start(List.of(this), size -> List.of(read.apply(size)));
       } else if (own != null) {
-        var near =
-            connection.scans.tailMap(own).entrySet().stream()
-                .limit(SCANS_MAX)
-                .filter(other -> own.scan().sharesHistory(other.getKey().scan()))
-                .toList();
+        var near = connection.near(own);
         List<BlockScan> scans = near.stream().map(one -> one.getKey().scan()).toList();
-        long together = Math.min(READ_BYTES_MAX, bytesMax / 2);
+        long together = Math.min(SHARED_READ_BYTES_MAX, bytesMax / 2);
         start(
             near.stream().map(Map.Entry::getValue).toList(),
             size -> BlockScan.read(scans, size, together));
       }
+      return read != null || own != null;
     }
 
     private void start(List<Buffer> group, LongFunction<List<List<Step>>> read) {
@@ -200,6 +257,9 @@ public final class WatchReads {
 
     private void finish(
         List<Buffer> group, @Nullable List<List<Step>> found, @Nullable Throwable error) {
+      if (group.size() == 1) {
+        connection.endTurn(); // so that it reads ahead while it delivers
+      }
       for (int i = 0; i < group.size(); i++) {
         Buffer one = group.get(i);
         one.isReading = false;
@@ -209,7 +269,10 @@ public final class WatchReads {
         }
         one.resume.run();
       }
-      running--; // only now, so that the group can stay together
+      if (group.size() > 1) {
+        connection.endTurn(); // only now, so that the group stays together
+      }
+      running--;
       startReads();
       while (bytes > bytesMax && filled.size() > 1) {
         filled.getFirst().clear();
@@ -238,9 +301,10 @@ public final class WatchReads {
 
     void close() {
       var _ = withdraw();
+      connection.queue.remove(this);
       clear();
       if (--connection.buffers == 0) {
-        connections.remove(client);
+        connections.remove(connection.client);
       }
     }
 

@@ -21,7 +21,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -245,10 +247,8 @@ final class WatchBlocksTest extends WatchLoopTestCase {
         .limit(500)
         .toList()
         .forEach(loop::cancel);
-    for (int i = 0; i < WatchReads.READS_MAX; i++) {
-      disk.remove().run();
-      run();
-    }
+    disk.remove().run(); // a connection has one read at a time
+    run();
     assertTrue(disk.isEmpty());
     assertEquals(0, reads.bytes());
   }
@@ -273,6 +273,57 @@ final class WatchBlocksTest extends WatchLoopTestCase {
     }
     expected.forEach((recorder, changes) -> assertEquals(changes, recorder.changes()));
     assertTrue(blocks.reads - alone < alone, blocks.reads + " reads, of them alone " + alone);
+  }
+
+  @Test
+  void aFleetOfWatchesOnOneConnectionReadsEachBlockAboutOnce() {
+    writeAll();
+    writeAll();
+    var _ = watchFrom("", 1);
+    int alone = blocks.reads;
+    for (int i = 0; i < 300; i++) {
+      var _ = beginAs("ann", 0, "k%03d".formatted(i), 1);
+    }
+    finishReads();
+    assertTrue(blocks.reads - alone <= alone * 3 / 2, blocks.reads + " reads, alone " + alone);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+  void watchesWithRandomRangesStartsAndPausesGetExactlyTheirChanges(int seed) {
+    Random random = new Random(seed);
+    writeAll();
+    deleteAll();
+    writeAll();
+    Map<Recorder, Subscription> watches = new LinkedHashMap<>();
+    Map<Recorder, Predicate<String>> shown = new LinkedHashMap<>();
+    for (int i = 0; i < 150; i++) {
+      String prefix = "k%04d".formatted(random.nextInt(KEYS)).substring(0, random.nextInt(2, 6));
+      long start = random.nextInt(1, 2 * KEYS);
+      Recorder one = new Recorder();
+      WatchPermit permit = WatchPermit.full(new ClientId("ann", i % 2));
+      watches.put(one, begin(query(prefix, start, false), permit, one));
+      shown.put(
+          one,
+          line -> line.contains(prefix) && Long.parseLong(line, 0, line.indexOf(' '), 10) >= start);
+      one.ready = random.nextInt(4) > 0;
+      if (random.nextInt(8) == 0 && !disk.isEmpty()) {
+        disk.remove().run();
+        run();
+      }
+    }
+    finishReads();
+    deleteAll();
+    loop.dispatch();
+    watches.forEach(
+        (one, watch) -> {
+          one.ready = true;
+          loop.ready(watch);
+        });
+    finishReads();
+    shown.forEach(
+        (one, test) -> assertEquals(written.stream().filter(test).toList(), one.changes()));
+    assertEquals(0, reads.bytes());
   }
 
   @Test

@@ -63,9 +63,12 @@ public final class RangeReader {
       return false;
     }
     IndexSegment segment = all.get(at);
-    if (ranges.stream().mapToInt(range -> segment.pagesOf(range, position).size()).sum()
-        > pagesMax) {
-      return false;
+    int pages = 0;
+    for (KeyRange range : ranges) {
+      pages += segment.pagesOf(range, position).size();
+      if (pages > pagesMax) {
+        return false;
+      }
     }
     positions.clear();
     for (KeyRange range : ranges) {
