@@ -146,6 +146,9 @@ public final class EtcdSwap {
       warn(etcd, answers);
       return;
     }
+    if (!(SwapRule.next(own, folder.committed(), ask()) instanceof Step.Convert)) {
+      return; // a probe may take seconds, in which members come and go
+    }
     LOG.warn("this member has the most advanced log of etcd, up to {}", own.position().describe());
     own = own.with(Stage.CONVERTING, null);
     List<FormerMember> answering = new ArrayList<>(List.of(own.member()));

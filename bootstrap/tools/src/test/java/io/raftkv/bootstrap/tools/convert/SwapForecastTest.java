@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.tools.convert;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -59,6 +60,25 @@ final class SwapForecastTest {
         "-Xmx256m",
         "2049 MiB");
     assertFalse(forecast.lines().toString().contains("the oldest history"));
+  }
+
+  @Test
+  void theMemoryThatIsNamedForTheHistoryKeepsAllOfIt(@TempDir Path folder) throws IOException {
+    try (var zip = FileSystems.newFileSystem(Path.of("src/test/resources/etcd/folders.zip"));
+        var database =
+            EtcdStore.openSnapshot(Files.copy(zip.getPath("snapshot.db"), folder.resolve("db")))) {
+      int revisions = new EtcdKeys(database, Long.MAX_VALUE).history(0).size();
+      EtcdKeys cut = new EtcdKeys(database, 1);
+      assertTrue(cut.history(0).size() < revisions);
+      assertEquals(revisions, new EtcdKeys(database, cut.wholeHistoryBytes()).history(0).size());
+    }
+  }
+
+  @Test
+  void aV2ApiThatListsNoKeysMayStillHaveHiddenOnes() {
+    forecast.addV2Api(false);
+    assertSays("any hidden keys of the v2 API");
+    assertTrue(forecast.works());
   }
 
   @Test
