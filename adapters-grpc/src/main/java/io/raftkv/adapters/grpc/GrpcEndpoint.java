@@ -99,6 +99,7 @@ public final class GrpcEndpoint {
         new GrpcServer.Api(
             "raftkv-grpc",
             MethodRules.TABLE,
+            options.maxRequestBytes() + FRAME_BYTES,
             UnaryResponder::error,
             services(options, useCases, scans, routes, health),
             List.of(routes, streams, new AuthInterceptor(useCases.admissionControl())));
@@ -134,9 +135,7 @@ public final class GrpcEndpoint {
   }
 
   private static void configure(NettyServerBuilder builder, GrpcOptions options) {
-    builder
-        .maxInboundMessageSize(options.maxRequestBytes() + FRAME_BYTES)
-        .handshakeTimeout(HANDSHAKE.toMillis(), TimeUnit.MILLISECONDS);
+    builder.handshakeTimeout(HANDSHAKE.toMillis(), TimeUnit.MILLISECONDS);
     ServerTls tls = options.tls();
     if (tls != null && tls.allowsPlain()) {
       builder.protocolNegotiator(

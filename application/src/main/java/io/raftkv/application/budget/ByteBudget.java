@@ -100,8 +100,13 @@ public final class ByteBudget {
     private Share() {}
 
     /** Sets the size, and returns whether the budget has allowed that. Small sizes always fit. */
-    public synchronized boolean resize(long bytes) {
-      long more = (bytes > SMALL_BYTES ? bytes : 0) - counted;
+    public boolean resize(long bytes) {
+      return count(bytes > SMALL_BYTES ? bytes : 0);
+    }
+
+    /** Works as {@link #resize}, but counts small sizes too. */
+    public synchronized boolean count(long bytes) {
+      long more = bytes - counted;
       if (more > 0 && !take(more)) {
         return false;
       }

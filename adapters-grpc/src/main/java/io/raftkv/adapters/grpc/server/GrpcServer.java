@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
@@ -46,11 +47,13 @@ public final class GrpcServer {
   private final List<Port> ports;
   private final ServerSockets sockets;
   private final List<Server> servers = new ArrayList<>(); // one for each port
+  private final AtomicLong unaskedBytes = new AtomicLong(); // of all connections
 
   /**
    * The parts of a server that differ between APIs.
    *
    * @param threadName the beginning of the names of the server's threads
+   * @param messageBytesMax the size of the largest request message
    * @param errors returns the API's error for a problem
    * @param interceptors the API's own interceptors, of which the last is called first. They run
    *     after the interceptor for metrics, and before those that bound memory
@@ -58,6 +61,7 @@ public final class GrpcServer {
   public record Api(
       String threadName,
       MethodTable methods,
+      int messageBytesMax,
       Function<Problem, StatusRuntimeException> errors,
       List<BindableService> services,
       List<ServerInterceptor> interceptors) {}
@@ -70,8 +74,8 @@ public final class GrpcServer {
    * @param socket the path of a Unix socket in place of host and number; empty for TCP
    * @param isForMonitoring whether the port has a small limit of connections apart from that of
    *     clients, so that neither keeps the other out
-   * @param transport sets the size of messages and the negotiation of protocols. It gets the
-   *     services with all their interceptors
+   * @param transport sets the negotiation of protocols. It gets the services with all their
+   *     interceptors
    */
   public record Port(
       String host,
@@ -97,6 +101,7 @@ public final class GrpcServer {
     RequestMemory requests =
         new RequestMemory(
             useCases.requestBudget(),
+            api.messageBytesMax(),
             RequestMemory.READ_TIMEOUT,
             api.methods()::isLongLived,
             api.errors());
@@ -122,6 +127,7 @@ public final class GrpcServer {
     for (int i = 0; i < ports.size(); i++) {
       NettyServerBuilder builder =
           builder(addresses.get(i))
+              .maxInboundMessageSize(api.messageBytesMax())
               .addStreamTracerFactory(requests)
               .addTransportFilter(flowControl(useCases.requestBudget()))
               .addServices(services)
@@ -141,7 +147,9 @@ public final class GrpcServer {
             .ifPresent(
                 channel ->
                     StreamWindows.install(
-                        channel, new ConnectionTurns(RequestMemory.clientOf(channel), budget)));
+                        channel,
+                        new ConnectionTurns(
+                            RequestMemory.clientOf(channel), budget, unaskedBytes)));
         return connection;
       }
     };

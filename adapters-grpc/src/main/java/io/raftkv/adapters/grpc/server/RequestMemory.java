@@ -1,6 +1,7 @@
 package io.raftkv.adapters.grpc.server;
 
 import io.grpc.Context;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
@@ -31,20 +32,27 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts request messages in the node's budget. A large message waits for a {@link BodyTurn}, while
- * {@link StreamWindows} holds it back. Bytes that arrive unasked are counted as they come, and a
- * call is refused only if those do not fit. Only a tracer sees the parts of a message, so a server
- * needs this object as its tracer factory and as an interceptor. Thread-safe.
+ * {@link StreamWindows} holds it back. A compressed one waits before it is inflated. Bytes that
+ * arrive unasked are counted as they come, and a call is refused only if those do not fit. Only a
+ * tracer sees the parts of a message, so a server needs this object as its tracer factory and as an
+ * interceptor. Thread-safe.
  */
 public final class RequestMemory extends ServerStreamTracer.Factory implements ServerInterceptor {
   /** The time in which a counted message must arrive, so that no stalled client keeps memory. */
   public static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
 
+  /** The objects of a call, as a histogram of the heap shows them. */
+  private static final int CALL_BYTES = 3_600;
+
+  private static final Metadata.Key<String> ENCODING =
+      Metadata.Key.of("grpc-encoding", Metadata.ASCII_STRING_MARSHALLER);
   private static final Context.Key<Request> REQUEST = Context.key("request");
 
   /** The counted bytes of the connections that have any. */
   private final Map<Object, Long> held = new ConcurrentHashMap<>();
 
   private final ByteBudget budget;
+  private final int messageBytesMax;
   private final Duration readTimeout;
   private final Predicate<String> isLongLived;
   private final Function<Problem, StatusRuntimeException> errors;
@@ -57,10 +65,12 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
    */
   RequestMemory(
       ByteBudget budget,
+      int messageBytesMax,
       Duration readTimeout,
       Predicate<String> isLongLived,
       Function<Problem, StatusRuntimeException> errors) {
     this.budget = budget;
+    this.messageBytesMax = messageBytesMax;
     this.readTimeout = readTimeout;
     this.isLongLived = isLongLived;
     this.errors = errors;
@@ -68,7 +78,11 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
 
   @Override
   public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
-    return new Request(StreamWindows.opening());
+    Request request = new Request(StreamWindows.opening());
+    if (headers.containsKey(ENCODING)) {
+      request.expectCompression();
+    }
+    return request;
   }
 
   @Override
@@ -80,13 +94,15 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
     }
     EndableCall<Q, R> endable = new EndableCall<>(call);
     request.call = endable;
-    return new SimpleForwardingServerCallListener<>(next.startCall(endable, headers)) {
+    return new SimpleForwardingServerCallListener<>(
+        next.startCall(request.gate(endable), headers)) {
       @Override
       public void onMessage(Q message) {
         boolean isOneOfMany = !call.getMethodDescriptor().getType().clientSendsOneMessage();
         if (isOneOfMany) {
           request.stopTimer();
         }
+        request.parsed();
         if (!request.isRefused) {
           super.onMessage(message);
         }
@@ -143,10 +159,15 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
     private final StreamWindows.@Nullable Window window;
     private volatile @Nullable ServerCall<?, ?> call;
     private volatile boolean isRefused;
+
+    /** Ends when gRPC may read the first message; null unless that may be compressed. */
+    private volatile @Nullable CompletableFuture<Boolean> mayRead;
+
     // Guarded by this.
     private @Nullable CompletableFuture<Boolean> arrival;
     private @Nullable LargeMessage large;
     private long heldBytes;
+    private long unaskedBytes;
     private long wireBytes;
     private long plainBytes;
     private boolean isClosed;
@@ -167,16 +188,72 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
       long bytes = window == null ? 0 : window.bytesIfLarge(number);
       // A call with one message fails at the end of a second.
       if (window != null && bytes > 0 && large == null && !isRefused && !isClosed) {
-        large = new LargeMessage(window, bytes);
-        window.close();
-        window.turns().add(large, bytes);
+        awaitTurn(window, number, bytes);
+      }
+    }
+
+    private void awaitTurn(StreamWindows.Window stream, int number, long bytes) {
+      LargeMessage message = new LargeMessage(stream, number, bytes + CALL_BYTES);
+      large = message;
+      stream.close(number);
+      stream.turns().add(message, message.bytes);
+      count();
+    }
+
+    /** Makes the first message wait if it inflates to much. gRPC inflates whatever it reads. */
+    void expectCompression() {
+      StreamWindows.Window stream = window;
+      if (stream != null) {
+        mayRead = new CompletableFuture<>();
+        stream.onFirstPrefix(bytes -> beginCompressed(stream, bytes));
+      }
+    }
+
+    private void beginCompressed(StreamWindows.Window stream, long inflatedBytes) {
+      synchronized (this) {
+        if (inflatedBytes > 0 && !isRefused && !isClosed) {
+          awaitTurn(stream, 0, Math.min(inflatedBytes, messageBytesMax));
+          return;
+        }
+      }
+      letRead();
+    }
+
+    private void letRead() {
+      CompletableFuture<Boolean> gate = mayRead;
+      if (gate != null) {
+        gate.complete(true);
+      }
+    }
+
+    /** Returns the call for the handler, whose wish to read may have to wait. */
+    <Q, R> ServerCall<Q, R> gate(ServerCall<Q, R> whole) {
+      CompletableFuture<Boolean> gate = mayRead;
+      return gate == null
+          ? whole
+          : new SimpleForwardingServerCall<>(whole) {
+            @Override
+            public void request(int messages) {
+              var _ = gate.thenRun(() -> super.request(messages));
+            }
+          };
+    }
+
+    /** Gives back the memory of a turn that the message has not needed. */
+    void parsed() {
+      if (mayRead != null) {
+        synchronized (this) {
+          if (large != null) {
+            large.shrink(Math.max(wireBytes, plainBytes) + CALL_BYTES);
+          }
+        }
       }
     }
 
     @Override
     public synchronized void inboundMessageRead(int number, long wireSize, long plainSize) {
       if (large != null && !large.hasBegun) { // an early stream has HTTP/2's own, larger window
-        large.end();
+        large.end(true);
         large = null;
         count();
       } else if (large != null && large.turn != null) {
@@ -211,8 +288,10 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
       }
       boolean waits = large != null && !large.hasBegun;
       long size = Math.max(wireBytes, plainBytes);
-      long bytes = large == null || waits ? size : size - large.bytes;
-      if (!share.resize(bytes) || !hold(bytes > ByteBudget.SMALL_BYTES ? bytes : 0)) {
+      long bytes = large == null ? size : large.bytesWithoutTurn(size);
+      noteUnasked(waits || bytes > StreamWindows.NARROW_BYTES ? bytes : 0);
+      long counted = waits || bytes > ByteBudget.SMALL_BYTES ? bytes : 0;
+      if (!share.count(counted) || !hold(counted)) {
         refuse(Problems.noMemoryForRequest());
       } else if (arrival == null && !waits && (large != null || size > ByteBudget.SMALL_BYTES)) {
         arrival = new CompletableFuture<>();
@@ -220,6 +299,13 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
             arrival
                 .completeOnTimeout(false, readTimeout.toMillis(), TimeUnit.MILLISECONDS)
                 .thenAccept(this::arrived);
+      }
+    }
+
+    private void noteUnasked(long bytes) {
+      if (window != null && bytes != unaskedBytes) {
+        window.addUnasked(bytes - unaskedBytes);
+        unaskedBytes = bytes;
       }
     }
 
@@ -238,8 +324,9 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
     private synchronized void release() {
       share.release();
       var _ = hold(0);
+      noteUnasked(0);
       if (large != null) {
-        large.end();
+        large.end(false);
         large = null;
       }
     }
@@ -269,17 +356,35 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
       release();
     }
 
-    /** A message that exceeds its stream's window. Its fields are guarded by the request. */
+    /** A message that is, or inflates to, more than its window. The request guards its fields. */
     private final class LargeMessage implements Runnable, BodyTurn.Listener {
       private final StreamWindows.Window stream;
-      private final long bytes;
+      private final int number;
+      private final long earlyBytes;
+      private long bytes;
       private @Nullable BodyTurn turn;
       private volatile boolean hasBegun;
       private boolean hasEnded;
 
-      LargeMessage(StreamWindows.Window stream, long bytes) {
+      LargeMessage(StreamWindows.Window stream, int number, long bytes) {
         this.stream = stream;
+        this.number = number;
         this.bytes = bytes;
+        earlyBytes = stream.unaskedBytes();
+      }
+
+      /** Returns the memory that the turn does not cover, if gRPC has read so many bytes. */
+      long bytesWithoutTurn(long readBytes) {
+        return hasBegun ? readBytes - bytes : Math.max(readBytes, earlyBytes) + CALL_BYTES;
+      }
+
+      void shrink(long neededBytes) {
+        long less = bytes - neededBytes;
+        if (turn != null && less > 0) {
+          bytes = neededBytes;
+          turn.arrived(bytes);
+          stream.later(() -> stream.turns().give(less));
+        }
       }
 
       /** Asks the node for the turn, once the connection may. */
@@ -297,9 +402,12 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
         hasBegun = true; // at once, or the first bytes would count twice
         later(
             () -> {
-              stream.open(bytes);
+              stream.open();
               count();
             });
+        if (mayRead != null) {
+          stream.later(Request.this::letRead); // the handler runs without the request's lock
+        }
       }
 
       @Override
@@ -323,15 +431,16 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
             });
       }
 
-      void end() {
+      void end(boolean hasArrived) {
         hasEnded = true;
         if (turn != null) {
           turn.end();
         }
+        long asked = bytes;
         stream.later(
             () -> {
-              stream.reset();
-              stream.turns().remove(this, bytes);
+              stream.reset(number);
+              stream.turns().remove(this, asked, hasArrived);
             });
       }
     }

@@ -10,19 +10,28 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2LocalFlowController;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Settings;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * HTTP/2's flow control for the requests of one connection. Each stream has a small window, which
- * opens for a larger message only once its memory is there. The connection's own window never
- * closes, so a stream that waits holds up no other. For one event loop.
+ * opens for a larger message only once its memory is there. It is narrower still while the
+ * connection is crowded. The connection's own window never closes, so a stream that waits holds up
+ * no other. For one event loop.
  */
 final class StreamWindows extends Http2FrameListenerDecorator {
 
   /** The bytes that a stream may send unasked. Larger messages cost one more round trip. */
   static final int STREAM_BYTES = 16 << 10;
+
+  /** The same for a crowded connection. Renewals and most reads still fit. */
+  static final int NARROW_BYTES = 1 << 10;
+
+  /** The most by which gzip shrinks a message. */
+  private static final int GZIP_RATIO_MAX = 1032;
 
   private static final int CONNECTION_BYTES = 1 << 20;
 
@@ -33,6 +42,7 @@ final class StreamWindows extends Http2FrameListenerDecorator {
   private static final ThreadLocal<@Nullable Window> OPENING = new ThreadLocal<>();
 
   private final Channel channel;
+  private final Http2ConnectionHandler http2;
   private final Http2Connection connection;
   private final Http2LocalFlowController flow;
   private final Http2Connection.PropertyKey windows;
@@ -41,6 +51,7 @@ final class StreamWindows extends Http2FrameListenerDecorator {
   private StreamWindows(Channel channel, Http2ConnectionHandler http2, ConnectionTurns turns) {
     super(http2.decoder().frameListener());
     this.channel = channel;
+    this.http2 = http2;
     this.turns = turns;
     connection = http2.connection();
     flow = http2.decoder().flowController();
@@ -53,6 +64,21 @@ final class StreamWindows extends Http2FrameListenerDecorator {
     StreamWindows installed = new StreamWindows(channel, http2, turns);
     http2.decoder().frameListener(installed);
     installed.resize(installed.connection.connectionStream(), CONNECTION_BYTES);
+    turns.onChange(installed::announceWindow);
+  }
+
+  private int unaskedBytesMax() {
+    return turns.isCrowded() ? NARROW_BYTES : STREAM_BYTES;
+  }
+
+  /** The client can send one window of the connection before it learns of this. */
+  private void announceWindow() {
+    ChannelHandlerContext context = channel.pipeline().context(http2);
+    if (context != null && channel.isActive()) {
+      Http2Settings settings = new Http2Settings().initialWindowSize(unaskedBytesMax());
+      var _ = http2.encoder().writeSettings(context, settings, context.newPromise());
+      channel.flush();
+    }
   }
 
   /** Returns the window of the call that is being created; null if it has come in another way. */
@@ -96,14 +122,15 @@ final class StreamWindows extends Http2FrameListenerDecorator {
     return super.onDataRead(context, id, data, padding, isLast);
   }
 
-  /** Only now do early streams get the small window, which they may have used up already. */
+  /** Only now do open streams get an announced window, which they may have used up already. */
   @Override
   public void onSettingsAckRead(ChannelHandlerContext context) throws Http2Exception {
     super.onSettingsAckRead(context);
     var _ =
         connection.forEachActiveStream(
             stream -> {
-              flow.incrementWindowSize(stream, 0);
+              Window window = stream.getProperty(windows);
+              resize(stream, window != null && window.isClosed ? 0 : flow.initialWindowSize());
               return true;
             });
   }
@@ -126,7 +153,10 @@ final class StreamWindows extends Http2FrameListenerDecorator {
     private long messageBytes;
     private long missingBytes;
     private int prefixBytes;
-    private int prefix;
+    private long prefix;
+    private boolean isClosed;
+    private int closedAt; // the number of the message for which the window was closed
+    private @Nullable LongConsumer onFirstPrefix;
 
     private Window(Http2Stream stream) {
       this.stream = stream;
@@ -139,42 +169,78 @@ final class StreamWindows extends Http2FrameListenerDecorator {
           missingBytes -= skipped;
           at += skipped;
         } else {
-          prefix = (prefix << Byte.SIZE) | data.getUnsignedByte(at++); // the flag is shifted out
+          prefix = (prefix << Byte.SIZE) | data.getUnsignedByte(at++);
           if (++prefixBytes == PREFIX_BYTES) {
-            prefixBytes = 0;
-            message++;
-            messageBytes = Integer.toUnsignedLong(prefix);
-            missingBytes = messageBytes;
+            begin(data, at);
           }
         }
       }
     }
 
+    /** Notes a message whose prefix ends at this index. */
+    private void begin(ByteBuf data, int at) {
+      boolean isCompressed = (prefix >>> Integer.SIZE) != 0;
+      messageBytes = Integer.toUnsignedLong((int) prefix);
+      missingBytes = messageBytes;
+      prefix = 0;
+      prefixBytes = 0;
+      if (++message == 0 && onFirstPrefix != null) {
+        long bytes = isCompressed ? inflatedBytes(data, at) : 0;
+        onFirstPrefix.accept(bytes > unaskedBytesMax() ? bytes : 0);
+      }
+    }
+
+    /** Returns the size that the end of a gzip message names; without that end, the greatest. */
+    private long inflatedBytes(ByteBuf data, int at) {
+      long most = messageBytes * GZIP_RATIO_MAX;
+      return messageBytes >= Integer.BYTES && messageBytes <= data.writerIndex() - at
+          ? Math.min(most, data.getUnsignedIntLE(at + (int) messageBytes - Integer.BYTES))
+          : most;
+    }
+
+    /**
+     * Tells the listener, before gRPC sees the first message, to what size it may inflate. That is
+     * 0 unless it is compressed and large. Call this before the stream's first data.
+     */
+    void onFirstPrefix(LongConsumer listener) {
+      onFirstPrefix = listener;
+    }
+
+    /** Returns how much of the current message arrives without a turn. */
+    long unaskedBytes() {
+      return Math.min(messageBytes, Math.max(flow.initialWindowSize(), NARROW_BYTES));
+    }
+
     /** Returns the size of this message if it is large and still arriving; otherwise 0. */
     long bytesIfLarge(int number) {
-      return number == message && missingBytes > 0 && messageBytes > STREAM_BYTES
+      return number == message && missingBytes > 0 && messageBytes > unaskedBytesMax()
           ? messageBytes
           : 0;
     }
 
-    /** Lets the client send no more than it may already. */
-    void close() {
+    /** Lets the client send no more of this message than it may already. */
+    void close(int number) {
+      isClosed = true;
+      closedAt = number;
       resize(stream, 0);
     }
 
-    /** Lets the client send a message of this size. Later ones have the usual window again. */
-    void open(long bytes) {
-      // Netty announces a window only if at least half of it is new.
-      resize(stream, (int) Math.max(bytes + STREAM_BYTES, 2L * Http2CodecUtil.DEFAULT_WINDOW_SIZE));
+    /** Lets the client send the rest of its message. Later ones have the usual window again. */
+    void open() {
+      isClosed = false;
+      if (missingBytes > 0) {
+        // Netty announces a window only if at least half of it is new.
+        long bytes = Math.max(messageBytes + STREAM_BYTES, 2L * Http2CodecUtil.DEFAULT_WINDOW_SIZE);
+        resize(stream, (int) Math.min(bytes, Integer.MAX_VALUE / 2));
+      }
       resize(stream, flow.initialWindowSize());
       channel.flush();
     }
 
-    /** Gives a stream the usual window again, if its message has arrived while it was closed. */
-    void reset() {
-      if (stream.state() == Http2Stream.State.OPEN
-          && flow.initialWindowSize(stream) == 0
-          && bytesIfLarge(message) == 0) {
+    /** Gives a stream the usual window again, if this message has arrived while it was closed. */
+    void reset(int number) {
+      if (stream.state() == Http2Stream.State.OPEN && isClosed && number == closedAt) {
+        isClosed = false;
         resize(stream, flow.initialWindowSize());
         channel.flush();
       }
@@ -182,6 +248,15 @@ final class StreamWindows extends Http2FrameListenerDecorator {
 
     ConnectionTurns turns() {
       return turns;
+    }
+
+    /** Counts bytes that have arrived without a turn, or gives them back. For any thread. */
+    void addUnasked(long bytes) {
+      if (channel.eventLoop().inEventLoop()) {
+        turns.addUnasked(bytes);
+      } else {
+        later(() -> turns.addUnasked(bytes));
+      }
     }
 
     /** Runs a step on the connection's thread, unless the server has stopped. For any thread. */

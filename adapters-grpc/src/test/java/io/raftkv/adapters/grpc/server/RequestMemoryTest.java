@@ -53,7 +53,7 @@ final class RequestMemoryTest {
   void aMessageThatStallsLosesItsMemoryAndItsHandlerIsCancelled() throws Exception {
     ByteBudget budget = new ByteBudget(1 << 20, RealTime.SCHEDULER);
     RequestMemory memory =
-        new RequestMemory(budget, Duration.ofMillis(1), _ -> false, UnaryResponder::error);
+        new RequestMemory(budget, 1 << 20, Duration.ofMillis(1), _ -> false, UnaryResponder::error);
     ServerStreamTracer tracer = memory.newServerStreamTracer("Put", new Metadata());
     ClosableCall call = new ClosableCall();
     AtomicBoolean isCancelled = new AtomicBoolean();
@@ -83,7 +83,8 @@ final class RequestMemoryTest {
   void aWholeMessageWithoutTheEndOfItsRequestLosesItsMemory(int wireBytes) throws Exception {
     ByteBudget budget = new ByteBudget(1 << 20, RealTime.SCHEDULER);
     RequestMemory memory =
-        new RequestMemory(budget, Duration.ofMillis(100), _ -> false, UnaryResponder::error);
+        new RequestMemory(
+            budget, 1 << 20, Duration.ofMillis(100), _ -> false, UnaryResponder::error);
     ServerStreamTracer tracer = memory.newServerStreamTracer("Put", new Metadata());
     ClosableCall call = new ClosableCall();
     ServerCall.Listener<PutRequest> handler = new ServerCall.Listener<>() {};
@@ -106,7 +107,8 @@ final class RequestMemoryTest {
   void onlyAShortCallKeepsItsMemoryUntilItEnds(boolean isLongLived) throws Exception {
     ByteBudget budget = new ByteBudget(1 << 20, RealTime.SCHEDULER);
     RequestMemory memory =
-        new RequestMemory(budget, Duration.ofHours(1), _ -> isLongLived, UnaryResponder::error);
+        new RequestMemory(
+            budget, 1 << 20, Duration.ofHours(1), _ -> isLongLived, UnaryResponder::error);
     ServerStreamTracer tracer = memory.newServerStreamTracer("Put", new Metadata());
     ClosableCall call = new ClosableCall();
     ServerCall.Listener<PutRequest> handler = new ServerCall.Listener<>() {};
@@ -171,7 +173,7 @@ final class RequestMemoryTest {
   void oneConnectionLeavesMemoryForOthers() throws Exception {
     ByteBudget budget = new ByteBudget(1_000_000, RealTime.SCHEDULER);
     RequestMemory memory =
-        new RequestMemory(budget, Duration.ofHours(1), _ -> false, UnaryResponder::error);
+        new RequestMemory(budget, 1 << 20, Duration.ofHours(1), _ -> false, UnaryResponder::error);
     for (int round = 0; round < 2; round++) {
       List<ServerStreamTracer> open = new ArrayList<>();
       for (int i = 0; i < 120; i++) {

@@ -114,12 +114,17 @@ public final class EtcdEndpoint {
         new GrpcServer.Api(
             "raftkv-etcd",
             EtcdMethodRules.TABLE,
+            options.maxMessageBytes(),
             why -> EtcdErrors.of(why).asRuntimeException(),
             services,
             List.of(health));
     GrpcServer server =
         new GrpcServer(
-            api, ports(options, useCases, metrics), options.maxConnections(), useCases, observer);
+            api,
+            ports(options, useCases, metrics, scans),
+            options.maxConnections(),
+            useCases,
+            observer);
     server.start();
     return new EtcdEndpoint(server, watches, leader, health);
   }
@@ -146,7 +151,7 @@ public final class EtcdEndpoint {
   }
 
   private static List<GrpcServer.Port> ports(
-      EtcdOptions options, UseCases useCases, Supplier<String> metrics) {
+      EtcdOptions options, UseCases useCases, Supplier<String> metrics, Executor scans) {
     CompletableFuture<?> ready =
         StartWait.begin(
             () -> useCases.node().status().notReady(), useCases.admissionControl().scheduler());
@@ -162,7 +167,7 @@ public final class EtcdEndpoint {
                   configure(
                       limited(builder, options),
                       port,
-                      new JsonServer(services, useCases, options, metrics),
+                      new JsonServer(services, useCases, options, metrics, scans),
                       port.protocols() == EtcdOptions.Protocols.HTTP ? null : ready)));
     }
     for (EtcdOptions.Port port : options.monitoringPorts()) {
@@ -174,7 +179,10 @@ public final class EtcdEndpoint {
               true,
               (builder, _) ->
                   configure(
-                      builder, port, new JsonServer(List.of(), useCases, options, metrics), null)));
+                      builder,
+                      port,
+                      new JsonServer(List.of(), useCases, options, metrics, scans),
+                      null)));
     }
     return ports;
   }
@@ -182,7 +190,6 @@ public final class EtcdEndpoint {
   private static NettyServerBuilder limited(NettyServerBuilder builder, EtcdOptions options) {
     EtcdOptions.Grpc grpc = options.grpc();
     return builder
-        .maxInboundMessageSize(options.maxMessageBytes())
         .maxConcurrentCallsPerConnection(grpc.maxStreams())
         .permitKeepAliveTime(grpc.pingsLeastApart().toMillis(), TimeUnit.MILLISECONDS)
         .keepAliveTime(grpc.keepalive().toMillis(), TimeUnit.MILLISECONDS)

@@ -14,6 +14,7 @@ import io.raftkv.protocol.etcd.LeaseGrpc;
 import io.raftkv.protocol.etcd.LeaseKeepAliveRequest;
 import io.raftkv.protocol.etcd.PutRequest;
 import io.raftkv.protocol.etcd.PutResponse;
+import io.raftkv.protocol.etcd.RangeRequest;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -27,6 +28,7 @@ import java.util.function.LongPredicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Bursts of large requests that exceed the node's memory for requests. */
@@ -84,11 +86,7 @@ final class BurstsTest {
         LeaseGrpc.newBlockingStub(served.channel)
             .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build())
             .getID();
-    PutRequest put =
-        PutRequest.newBuilder()
-            .setKey(ByteString.copyFromUtf8("a"))
-            .setValue(ByteString.copyFrom(new byte[VALUE_BYTES]))
-            .build();
+    PutRequest put = putOf(VALUE_BYTES);
     List<Future<PutResponse>> replies = new ArrayList<>();
     for (int i = 0; i < PUTS; i++) {
       replies.add(KVGrpc.newFutureStub(served.channel).put(put));
@@ -104,6 +102,50 @@ final class BurstsTest {
     for (Future<PutResponse> reply : replies) {
       assertTrue(reply.get().hasHeader());
     }
+  }
+
+  private static PutRequest putOf(int bytes) {
+    return PutRequest.newBuilder()
+        .setKey(ByteString.copyFromUtf8("a"))
+        .setValue(ByteString.copyFrom(new byte[bytes]))
+        .build();
+  }
+
+  /**
+   * Each burst is larger than the node's memory for requests, or inflates to more.
+   *
+   * @param earlier the number of large puts that wait before the burst; 64 crowd the connection
+   */
+  @ParameterizedTest
+  @CsvSource({
+    "64, 1200, 15000, identity",
+    "8, 1200, 17000, identity",
+    "64, 1200, 15000, gzip",
+    "0, 20, 1200000, gzip"
+  })
+  void mediumAndCompressedPutsWaitToo(int earlier, int puts, int bytes, String encoding)
+      throws Exception {
+    PutRequest put = putOf(bytes);
+    var kv = KVGrpc.newFutureStub(served.channel).withCompression(encoding);
+    List<Future<PutResponse>> replies = new ArrayList<>();
+    try {
+      for (int i = 0; i < earlier; i++) {
+        replies.add(KVGrpc.newFutureStub(served.channel).put(putOf(400_000)));
+      }
+      awaitTaken(taken -> taken >= budget.turnBytes() + earlier * 12_000L);
+      for (int i = 0; i < puts; i++) {
+        replies.add(kv.put(put));
+      }
+      awaitTaken(taken -> taken > budget.turnBytes() + puts * 2_000L);
+      RangeRequest get = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("b")).build();
+      assertEquals(0, kv.range(get).get().getCount(), "a small request passes");
+    } finally {
+      blocker.end();
+    }
+    for (Future<PutResponse> reply : replies) {
+      assertTrue(reply.get().hasHeader());
+    }
+    assertTrue(kv.put(put).get().hasHeader(), "the connection goes on with its usual window");
   }
 
   @ParameterizedTest

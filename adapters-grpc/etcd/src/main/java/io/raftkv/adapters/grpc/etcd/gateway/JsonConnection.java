@@ -5,7 +5,6 @@ import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
@@ -37,6 +36,8 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +50,9 @@ public final class JsonConnection extends ChannelDuplexHandler {
 
   /** The number of requests that may wait for the response to an earlier one. */
   private static final int WAITING_MAX = 16;
+
+  /** The largest body that the connection's own thread parses. */
+  private static final int QUICK_BYTES = 32 << 10;
 
   private static final String BAD_REQUEST =
       EtcdJson.error(Status.INVALID_ARGUMENT.withDescription("bad request"));
@@ -247,6 +251,7 @@ public final class JsonConnection extends ChannelDuplexHandler {
     if (current != null) {
       current.call.cancel();
       current.only.discard();
+      ReferenceCountUtil.release(current.unparsed.getAndSet(null));
     }
     context.fireChannelInactive();
   }
@@ -296,6 +301,7 @@ public final class JsonConnection extends ChannelDuplexHandler {
     private final ChannelHandlerContext context;
     private final MethodDescriptor<Q, R> method;
     private final JsonCall<Q, R> call;
+    private final AtomicReference<@Nullable ByteBuf> unparsed = new AtomicReference<>();
     private boolean keepsAlive;
     private JsonBody only; // the message of a response that has just one
     private boolean hasEnded;
@@ -310,17 +316,52 @@ public final class JsonConnection extends ChannelDuplexHandler {
     }
 
     void start(FullHttpRequest request) {
+      Metadata headers = headers(request);
+      boolean isQuick = request.content().readableBytes() <= QUICK_BYTES;
+      unparsed.set(request.content().retain());
+      var _ =
+          CompletableFuture.supplyAsync(this::parse, isQuick ? Runnable::run : server.parser())
+              .whenCompleteAsync(
+                  (messages, error) -> {
+                    if (error != null) {
+                      fail(error.getCause());
+                    } else if (!call.isCancelled()) {
+                      start(headers, messages);
+                    }
+                  },
+                  isQuick ? Runnable::run : context.executor());
+    }
+
+    private void start(Metadata headers, List<Message> messages) {
       try {
-        List<Message> messages =
-            EtcdJson.parse(
-                request.content().toString(StandardCharsets.UTF_8),
-                call.prototype(),
-                !method.getType().clientSendsOneMessage());
-        ServerMethodDefinition<?, ?> handler = server.handler(method.getFullMethodName());
-        call.start(handler, headers(request));
+        call.start(server.handler(method.getFullMethodName()), headers);
         call.receive(messages, true);
-      } catch (EtcdException error) {
-        end(error.status(), () -> {});
+      } catch (RuntimeException error) {
+        fail(error);
+      }
+    }
+
+    /** Returns the messages of the body; none if the client has gone. For any thread. */
+    private List<Message> parse() {
+      ByteBuf body = unparsed.getAndSet(null);
+      if (body == null) {
+        return List.of();
+      }
+      try {
+        return EtcdJson.parse(
+            body.toString(StandardCharsets.UTF_8),
+            call.prototype(),
+            !method.getType().clientSendsOneMessage());
+      } finally {
+        body.release();
+      }
+    }
+
+    private void fail(@Nullable Throwable error) {
+      if (error instanceof EtcdException refusal && !call.isCancelled()) {
+        end(refusal.status(), () -> {});
+      } else {
+        var _ = context.close();
       }
     }
 

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -43,6 +44,7 @@ public final class JsonServer {
   private final UseCases useCases;
   private final EtcdOptions options;
   private final Supplier<String> metrics;
+  private final Executor parser;
 
   /** The response to a GET request. */
   record Page(int status, String type, String content) {}
@@ -52,12 +54,15 @@ public final class JsonServer {
    *
    * @param services none for a port that serves only metrics and probes
    * @param metrics returns the series that follow those of {@link EtcdMetrics}
+   * @param parser parses large bodies, so that the other connections of a thread need not wait
    */
   public JsonServer(
       List<ServerServiceDefinition> services,
       UseCases useCases,
       EtcdOptions options,
-      Supplier<String> metrics) {
+      Supplier<String> metrics,
+      Executor parser) {
+    this.parser = parser;
     this.metrics = metrics;
     this.useCases = useCases;
     this.options = options;
@@ -105,6 +110,10 @@ public final class JsonServer {
   /** Returns the size of the largest body. Base64 takes four bytes for three. */
   int maxBodyBytes() {
     return hasGateway() ? options.maxMessageBytes() / 3 * 4 : ByteBudget.SMALL_BYTES;
+  }
+
+  Executor parser() {
+    return parser;
   }
 
   Standby standby() {

@@ -45,7 +45,8 @@ final class JsonConnectionFuzzTest implements FuzzTarget<List<String>> {
               .toList(),
           served.useCases,
           served.options,
-          () -> "");
+          () -> "",
+          Runnable::run);
 
   JsonConnectionFuzzTest() throws IOException {}
 

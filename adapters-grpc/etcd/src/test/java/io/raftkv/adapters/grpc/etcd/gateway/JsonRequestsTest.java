@@ -39,6 +39,7 @@ final class JsonRequestsTest {
   private static final Pattern STATUS = Pattern.compile("HTTP/1.1 (\\d+)");
 
   private final Queue<ServerCall<PutRequest, PutResponse>> calls = new ArrayDeque<>();
+  private final Queue<Runnable> parsing = new ArrayDeque<>();
   private final EmbeddedChannel channel = new EmbeddedChannel();
   private final ServedEtcd served;
   private final ByteBudget budget;
@@ -58,7 +59,7 @@ final class JsonRequestsTest {
     channel.freezeTime();
     JsonConnection.addTo(
         channel.pipeline(),
-        new JsonServer(List.of(puts), served.useCases, served.options, () -> ""));
+        new JsonServer(List.of(puts), served.useCases, served.options, () -> "", parsing::add));
   }
 
   @AfterEach
@@ -102,6 +103,26 @@ final class JsonRequestsTest {
     waitForTheTimeout(); // which does not concern a whole request
     response();
     assertEquals(List.of("503", "200"), statuses());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLargeBodyIsParsedByAnotherThreadUnlessItsClientHasGone(boolean isGone) {
+    String body = "{\"value\":\"" + "A".repeat(40_000) + "\"}";
+    ByteBuf request =
+        Unpooled.copiedBuffer(
+            "POST /v3/kv/put HTTP/1.1\r\nContent-Length: " + body.length() + "\r\n\r\n" + body,
+            StandardCharsets.UTF_8);
+    var _ = channel.writeInbound(request);
+    assertTrue(calls.isEmpty());
+    if (isGone) {
+      var _ = channel.pipeline().fireChannelInactive();
+      assertEquals(0, request.refCnt());
+    }
+    parsing.remove().run();
+    channel.runPendingTasks();
+    assertEquals(isGone ? 0 : 1, calls.size());
+    assertEquals(0, request.refCnt());
   }
 
   @Test
