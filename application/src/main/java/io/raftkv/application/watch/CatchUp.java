@@ -31,6 +31,7 @@ final class CatchUp {
   private ChangeFilter filter;
   private @Nullable Changes begun; // without blocks, the next write may drop a large revision
   private int skipped; // in the heap, beyond what the shown changes are worth
+  private long sharesUpTo; // the newest revision at the time when it had skipped too many
 
   CatchUp(StateMachine stateMachine, Subscription watch, WatchReads.Buffer ahead) {
     this.stateMachine = stateMachine;
@@ -67,8 +68,8 @@ final class CatchUp {
     if (ahead.isReading()) {
       return null;
     }
-    if (ahead.hasEnded() && skipped >= SKIPPED_MAX) {
-      skipped = 0; // the heap may still have what a compaction has just dropped
+    if (ahead.hasEnded() && sharesUpTo > 0) {
+      sharesUpTo = 0; // the heap may still have what a compaction has just dropped
       ahead.clear();
     }
     if (ahead.hasEnded()) {
@@ -108,9 +109,7 @@ final class CatchUp {
       if (!canTake(step)) {
         return null;
       }
-      int shown = step.signal() instanceof WatchSignal.Changed part ? part.shown().size() : 0;
-      skipped =
-          Math.clamp(skipped + step.skipped() - (long) shown * SKIPPED_PER_EVENT, 0, SKIPPED_MAX);
+      countSkipped(step, upTo);
       begun = null;
       if (step.next().offset() > 0) {
         keep(changes);
@@ -130,9 +129,19 @@ final class CatchUp {
     return null;
   }
 
+  /** Shared reads end at a fixed revision, since they would never catch up with steady writes. */
+  private void countSkipped(Step step, long upTo) {
+    int shown = step.signal() instanceof WatchSignal.Changed part ? part.shown().size() : 0;
+    skipped = Math.max(0, skipped + step.skipped() - shown * SKIPPED_PER_EVENT);
+    if (skipped >= SKIPPED_MAX) {
+      skipped = 0;
+      sharesUpTo = upTo;
+    }
+  }
+
   /** Returns whether the watch shows so little that a read for many watches is cheaper. */
   private boolean sharesRead(Position at) {
-    return skipped >= SKIPPED_MAX
+    return at.revision() <= sharesUpTo
         && ahead.hasCompany()
         && history.hasBlocks()
         && at.revision() > history.floor();
