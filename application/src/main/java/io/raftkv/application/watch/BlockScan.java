@@ -68,7 +68,7 @@ final class BlockScan {
     BlockScan first = scans.getFirst();
     scans.forEach(scan -> scan.room = bytes);
     try {
-      advance(scans, bytesMax);
+      new Group(scans, bytesMax).advance();
     } catch (DamagedHistoryException e) {
       if (first.at.equals(first.start)
           && first.isKept()) { // otherwise the watcher first gets what lies before
@@ -81,65 +81,77 @@ final class BlockScan {
     return scans.stream().map(scan -> scan.result(scan.equals(first))).toList();
   }
 
-  private static void advance(List<BlockScan> scans, long bytesMax) {
-    RangeIndex<BlockScan> index = new RangeIndex<>();
-    scans.forEach(scan -> scan.ranges().forEach(range -> index.add(range, scan)));
-    RangeReader records = new RangeReader(scans.getFirst().reader, index.ranges());
-    long left = bytesMax;
-    // A read that ends within a block makes the next one decode that block again.
-    for (int i = 0; i < LOOKUPS_MAX && left >= bytesMax / 4; i++) {
-      List<BlockScan> open = scans.stream().filter(scan -> !scan.isFull()).toList();
-      if (open.isEmpty()) {
-        return;
-      }
-      left = share(records.read(open.getFirst()::isAhead), open, index, left);
-    }
-  }
+  /** The scans of one read, with an index of those that the read has reached. */
+  private static final class Group {
+    private final List<BlockScan> scans;
+    private final RangeIndex<BlockScan> index = new RangeIndex<>();
+    private final long bytesMax;
+    private int reached;
+    private long bytes;
 
-  /**
-   * Passes records to the scans that they concern, and moves the other scans past them.
-   *
-   * @param bytes the size of all new steps, beyond which the rest is left out
-   * @return what is left of that size
-   */
-  private static long share(
-      List<HistoryRecord> records, List<BlockScan> open, RangeIndex<BlockScan> index, long bytes) {
-    long left = bytes;
-    Mark passed = null;
-    for (int i = 0; i < records.size() && left >= 0; i++) {
-      for (BlockScan scan : concerned(records.get(i), open.getFirst(), index)) {
-        if (left >= 0 && !scan.isFull()) {
-          scan.skipTo(passed);
-          left -= scan.add(records.get(i));
+    Group(List<BlockScan> scans, long bytesMax) {
+      this.scans = scans;
+      this.bytesMax = bytesMax;
+    }
+
+    void advance() {
+      List<KeyRange> ranges =
+          scans.stream().flatMap(scan -> scan.ranges().stream()).distinct().toList();
+      RangeReader records = new RangeReader(scans.getFirst().reader, ranges);
+      // A read that ends within a block makes the next one decode that block again.
+      for (int i = 0; i < LOOKUPS_MAX && bytes <= bytesMax - bytesMax / 4; i++) {
+        BlockScan first = scans.stream().filter(scan -> !scan.isFull()).findFirst().orElse(null);
+        if (first == null) {
+          return;
         }
-        scan.matches.clear();
+        share(records.read(first::isAhead), first);
       }
-      passed = left >= 0 ? records.get(i).to() : passed;
     }
-    for (BlockScan scan : open) {
-      scan.skipTo(passed);
-    }
-    return left;
-  }
 
-  /** Notes the matches of a record. Returns the first scan, and then the others that have any. */
-  private static List<BlockScan> concerned(
-      HistoryRecord record, BlockScan first, RangeIndex<BlockScan> index) {
-    List<BlockScan> concerned = new ArrayList<>();
-    concerned.add(first);
-    List<KeyChange> changes = record.hasKeys() ? record.changes().changes() : List.of();
-    for (int i = 0; i < changes.size(); i++) {
-      int change = i;
-      index.visit(
-          changes.get(i).key(),
-          scan -> {
-            if (scan.matches.isEmpty() && !scan.equals(first)) {
-              concerned.add(scan);
-            }
-            scan.matches.set(change);
-          });
+    /** Passes records to the scans that they concern, and moves the other scans past them. */
+    private void share(List<HistoryRecord> records, BlockScan first) {
+      Mark passed = null;
+      for (int i = 0; i < records.size() && bytes <= bytesMax; i++) {
+        HistoryRecord record = records.get(i);
+        while (reached < scans.size()
+            && scans.get(reached).start.revision() <= record.to().revision()) {
+          BlockScan scan = scans.get(reached++);
+          scan.ranges().forEach(range -> index.add(range, scan));
+        }
+        for (BlockScan scan : concerned(record, first)) {
+          if (scan.isFull()) {
+            scan.ranges().forEach(range -> index.remove(range, scan));
+          } else if (bytes <= bytesMax) {
+            scan.skipTo(passed);
+            bytes += scan.add(record);
+          }
+          scan.matches.clear();
+        }
+        passed = bytes <= bytesMax ? record.to() : passed;
+      }
+      for (BlockScan scan : scans.subList(0, reached)) {
+        scan.skipTo(passed);
+      }
     }
-    return concerned;
+
+    /** Notes the matches of a record. Returns the first scan, and then the others that have any. */
+    private List<BlockScan> concerned(HistoryRecord record, BlockScan first) {
+      List<BlockScan> concerned = new ArrayList<>();
+      concerned.add(first);
+      List<KeyChange> changes = record.hasKeys() ? record.changes().changes() : List.of();
+      for (int i = 0; i < changes.size(); i++) {
+        int change = i;
+        index.visit(
+            changes.get(i).key(),
+            scan -> {
+              if (scan.matches.isEmpty() && !scan.equals(first)) {
+                concerned.add(scan);
+              }
+              scan.matches.set(change);
+            });
+      }
+      return concerned;
+    }
   }
 
   private int nextMatch(int from) {

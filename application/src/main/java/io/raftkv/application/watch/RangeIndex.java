@@ -4,7 +4,6 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -63,11 +62,6 @@ final class RangeIndex<T> {
     }
     int order = first.compareTo(second);
     return order == 0 ? Boolean.compare(other.fromInclusive(), one.fromInclusive()) : order;
-  }
-
-  /** Returns the distinct ranges, in any order. */
-  List<KeyRange> ranges() {
-    return List.copyOf(nodes.keySet());
   }
 
   void add(KeyRange range, T holder) {

@@ -149,7 +149,10 @@ public final class GrpcServer {
                     StreamWindows.install(
                         channel,
                         new ConnectionTurns(
-                            RequestMemory.clientOf(channel), budget, unaskedBytes)));
+                            RequestMemory.clientOf(channel),
+                            budget,
+                            unaskedBytes,
+                            System::nanoTime)));
         return connection;
       }
     };

@@ -1,6 +1,7 @@
 package io.raftkv.adapters.grpc.server;
 
 import io.grpc.Context;
+import io.grpc.Deadline;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Grpc;
@@ -14,6 +15,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.raftkv.application.admission.ClientNetwork;
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.budget.BodyTurn;
 import io.raftkv.application.budget.ByteBudget;
 import io.raftkv.application.fairness.ClientId;
@@ -43,6 +45,9 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
 
   /** The objects of a call, as a histogram of the heap shows them. */
   private static final int CALL_BYTES = 3_600;
+
+  /** The ratio of compression up to which the turn for a message's arrival is enough. */
+  private static final int USUAL_RATIO = 4;
 
   private static final Metadata.Key<String> ENCODING =
       Metadata.Key.of("grpc-encoding", Metadata.ASCII_STRING_MARSHALLER);
@@ -94,6 +99,7 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
     }
     EndableCall<Q, R> endable = new EndableCall<>(call);
     request.call = endable;
+    request.deadline = Context.current().getDeadline();
     return new SimpleForwardingServerCallListener<>(
         next.startCall(request.gate(endable), headers)) {
       @Override
@@ -102,7 +108,6 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
         if (isOneOfMany) {
           request.stopTimer();
         }
-        request.parsed();
         if (!request.isRefused) {
           super.onMessage(message);
         }
@@ -158,6 +163,7 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
     private final ByteBudget.Share share = budget.newShare();
     private final StreamWindows.@Nullable Window window;
     private volatile @Nullable ServerCall<?, ?> call;
+    private volatile @Nullable Deadline deadline;
     private volatile boolean isRefused;
 
     /** Ends when gRPC may read the first message; null unless that may be compressed. */
@@ -188,35 +194,25 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
       long bytes = window == null ? 0 : window.bytesIfLarge(number);
       // A call with one message fails at the end of a second.
       if (window != null && bytes > 0 && large == null && !isRefused && !isClosed) {
-        awaitTurn(window, number, bytes);
+        awaitTurn(new LargeMessage(window, number, bytes, false), false);
       }
     }
 
-    private void awaitTurn(StreamWindows.Window stream, int number, long bytes) {
-      LargeMessage message = new LargeMessage(stream, number, bytes + CALL_BYTES);
+    private void awaitTurn(LargeMessage message, boolean hasHadTurn) {
       large = message;
-      stream.close(number);
-      stream.turns().add(message, message.bytes);
+      Deadline end = deadline;
+      long nanosLeft = end == null ? Long.MAX_VALUE : end.timeRemaining(TimeUnit.NANOSECONDS);
+      message.stream.close(message.number);
+      message.stream.turns().add(message, message.bytes, nanosLeft, hasHadTurn);
       count();
     }
 
     /** Makes the first message wait if it inflates to much. gRPC inflates whatever it reads. */
     void expectCompression() {
-      StreamWindows.Window stream = window;
-      if (stream != null) {
+      if (window != null) {
         mayRead = new CompletableFuture<>();
-        stream.onFirstPrefix(bytes -> beginCompressed(stream, bytes));
+        window.listen(new Compressed(window));
       }
-    }
-
-    private void beginCompressed(StreamWindows.Window stream, long inflatedBytes) {
-      synchronized (this) {
-        if (inflatedBytes > 0 && !isRefused && !isClosed) {
-          awaitTurn(stream, 0, Math.min(inflatedBytes, messageBytesMax));
-          return;
-        }
-      }
-      letRead();
     }
 
     private void letRead() {
@@ -237,17 +233,6 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
               var _ = gate.thenRun(() -> super.request(messages));
             }
           };
-    }
-
-    /** Gives back the memory of a turn that the message has not needed. */
-    void parsed() {
-      if (mayRead != null) {
-        synchronized (this) {
-          if (large != null) {
-            large.shrink(Math.max(wireBytes, plainBytes) + CALL_BYTES);
-          }
-        }
-      }
     }
 
     @Override
@@ -356,20 +341,76 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
       release();
     }
 
+    /**
+     * A first message that may be compressed. Only its end names its inflated size, so it takes one
+     * turn to arrive, and another if that proves too small.
+     */
+    private final class Compressed implements StreamWindows.FirstMessage {
+      private final StreamWindows.Window stream;
+
+      Compressed(StreamWindows.Window stream) {
+        this.stream = stream;
+      }
+
+      @Override
+      public void arriving(long bytes) {
+        if (bytes > messageBytesMax) {
+          letRead(); // gRPC refuses it
+          return;
+        }
+        synchronized (Request.this) {
+          if (large == null && !isRefused && !isClosed) {
+            long usual = Math.min(bytes * USUAL_RATIO, messageBytesMax);
+            awaitTurn(new LargeMessage(stream, 0, usual, false), false);
+          } else if (large != null && large.turn != null) {
+            large.turn.progressed();
+          }
+        }
+      }
+
+      @Override
+      public void arrived(long inflatedBytes) {
+        if (!needsTurn(Math.min(inflatedBytes, messageBytesMax))) {
+          letRead();
+        }
+      }
+
+      private boolean needsTurn(long bytes) {
+        synchronized (Request.this) {
+          LargeMessage earlier = large;
+          boolean hasHadTurn = earlier != null && earlier.hasBegun;
+          if (isRefused || isClosed || (earlier != null && hasHadTurn && bytes <= earlier.bytes)) {
+            return false;
+          }
+          large = null;
+          if (earlier != null) {
+            earlier.end(true);
+          }
+          if (stream.isLarge(bytes)) {
+            long needed = Math.max(bytes, stream.unaskedBytes());
+            awaitTurn(new LargeMessage(stream, 0, needed, true), hasHadTurn);
+          }
+          return large != null || isRefused;
+        }
+      }
+    }
+
     /** A message that is, or inflates to, more than its window. The request guards its fields. */
-    private final class LargeMessage implements Runnable, BodyTurn.Listener {
+    private final class LargeMessage implements ConnectionTurns.Waiter, BodyTurn.Listener {
       private final StreamWindows.Window stream;
       private final int number;
       private final long earlyBytes;
-      private long bytes;
+      private final long bytes;
+      private final boolean isUnread; // whether it has arrived, and waits to be inflated
       private @Nullable BodyTurn turn;
       private volatile boolean hasBegun;
       private boolean hasEnded;
 
-      LargeMessage(StreamWindows.Window stream, int number, long bytes) {
+      LargeMessage(StreamWindows.Window stream, int number, long bytes, boolean isUnread) {
+        this.isUnread = isUnread;
         this.stream = stream;
         this.number = number;
-        this.bytes = bytes;
+        this.bytes = bytes + CALL_BYTES;
         earlyBytes = stream.unaskedBytes();
       }
 
@@ -378,23 +419,18 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
         return hasBegun ? readBytes - bytes : Math.max(readBytes, earlyBytes) + CALL_BYTES;
       }
 
-      void shrink(long neededBytes) {
-        long less = bytes - neededBytes;
-        if (turn != null && less > 0) {
-          bytes = neededBytes;
-          turn.arrived(bytes);
-          stream.later(() -> stream.turns().give(less));
-        }
-      }
-
-      /** Asks the node for the turn, once the connection may. */
       @Override
-      public void run() {
+      public void ask() {
         synchronized (Request.this) {
           if (!hasEnded) {
             turn = budget.awaitTurn(stream.turns().client(), bytes, this);
           }
         }
+      }
+
+      @Override
+      public void shed() {
+        later(() -> refuse(Problems.of(Refusal.OVERLOADED)));
       }
 
       @Override
@@ -405,7 +441,7 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
               stream.open();
               count();
             });
-        if (mayRead != null) {
+        if (isUnread) {
           stream.later(Request.this::letRead); // the handler runs without the request's lock
         }
       }
@@ -436,11 +472,10 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
         if (turn != null) {
           turn.end();
         }
-        long asked = bytes;
         stream.later(
             () -> {
               stream.reset(number);
-              stream.turns().remove(this, asked, hasArrived);
+              stream.turns().remove(this, bytes, hasArrived);
             });
       }
     }

@@ -13,7 +13,6 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2LocalFlowControlle
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Settings;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,9 +29,7 @@ final class StreamWindows extends Http2FrameListenerDecorator {
   /** The same for a crowded connection. Renewals and most reads still fit. */
   static final int NARROW_BYTES = 1 << 10;
 
-  /** The most by which gzip shrinks a message. */
-  private static final int GZIP_RATIO_MAX = 1032;
-
+  private static final int CONNECTION_BYTES_MIN = 256 << 10;
   private static final int CONNECTION_BYTES = 1 << 20;
 
   /** gRPC puts a flag and the length before each message. */
@@ -63,7 +60,7 @@ final class StreamWindows extends Http2FrameListenerDecorator {
     Http2ConnectionHandler http2 = channel.pipeline().get(Http2ConnectionHandler.class);
     StreamWindows installed = new StreamWindows(channel, http2, turns);
     http2.decoder().frameListener(installed);
-    installed.resize(installed.connection.connectionStream(), CONNECTION_BYTES);
+    installed.resize(installed.connection.connectionStream(), installed.connectionBytes());
     turns.onChange(installed::announceWindow);
   }
 
@@ -71,12 +68,19 @@ final class StreamWindows extends Http2FrameListenerDecorator {
     return turns.isCrowded() ? NARROW_BYTES : STREAM_BYTES;
   }
 
-  /** The client can send one window of the connection before it learns of this. */
+  /** A client can send one such window before it learns of narrow ones, so memory limits it. */
+  private int connectionBytes() {
+    return turns.isCrowded()
+        ? CONNECTION_BYTES
+        : Math.clamp(turns.earlyBytes(), CONNECTION_BYTES_MIN, CONNECTION_BYTES);
+  }
+
   private void announceWindow() {
     ChannelHandlerContext context = channel.pipeline().context(http2);
     if (context != null && channel.isActive()) {
       Http2Settings settings = new Http2Settings().initialWindowSize(unaskedBytesMax());
       var _ = http2.encoder().writeSettings(context, settings, context.newPromise());
+      resize(connection.connectionStream(), connectionBytes());
       channel.flush();
     }
   }
@@ -118,6 +122,7 @@ final class StreamWindows extends Http2FrameListenerDecorator {
     Window window = stream == null ? null : stream.getProperty(windows);
     if (window != null) {
       window.findMessages(data);
+      window.reportFrame(isLast);
     }
     return super.onDataRead(context, id, data, padding, isLast);
   }
@@ -146,6 +151,19 @@ final class StreamWindows extends Http2FrameListenerDecorator {
     }
   }
 
+  /** The listener of a stream's first message, which learns of its bytes before gRPC does. */
+  interface FirstMessage {
+    /** Says that a frame has brought a part of a compressed message of this size. */
+    void arriving(long wireBytes);
+
+    /**
+     * Says, once, that a compressed message is complete, or that none will be.
+     *
+     * @param inflatedBytes the size that the last four bytes of a gzip message name; otherwise 0
+     */
+    void arrived(long inflatedBytes);
+  }
+
   /** The window of one stream. */
   final class Window {
     private final Http2Stream stream;
@@ -156,7 +174,8 @@ final class StreamWindows extends Http2FrameListenerDecorator {
     private long prefix;
     private boolean isClosed;
     private int closedAt; // the number of the message for which the window was closed
-    private @Nullable LongConsumer onFirstPrefix;
+    private @Nullable FirstMessage first; // until it has arrived
+    private long lastBytes; // the last four of that message, in little-endian order
 
     private Window(Http2Stream stream) {
       this.stream = stream;
@@ -168,54 +187,74 @@ final class StreamWindows extends Http2FrameListenerDecorator {
           int skipped = (int) Math.min(missingBytes, data.writerIndex() - at);
           missingBytes -= skipped;
           at += skipped;
+          if (first != null) {
+            noteCompressed(data, at, skipped);
+          }
         } else {
           prefix = (prefix << Byte.SIZE) | data.getUnsignedByte(at++);
           if (++prefixBytes == PREFIX_BYTES) {
-            begin(data, at);
+            begin();
           }
         }
       }
     }
 
-    /** Notes a message whose prefix ends at this index. */
-    private void begin(ByteBuf data, int at) {
+    private void begin() {
       boolean isCompressed = (prefix >>> Integer.SIZE) != 0;
       messageBytes = Integer.toUnsignedLong((int) prefix);
       missingBytes = messageBytes;
       prefix = 0;
       prefixBytes = 0;
-      if (++message == 0 && onFirstPrefix != null) {
-        long bytes = isCompressed ? inflatedBytes(data, at) : 0;
-        onFirstPrefix.accept(bytes > unaskedBytesMax() ? bytes : 0);
+      message++;
+      if (!isCompressed || messageBytes == 0) {
+        reportArrival(0);
       }
     }
 
-    /** Returns the size that the end of a gzip message names; without that end, the greatest. */
-    private long inflatedBytes(ByteBuf data, int at) {
-      long most = messageBytes * GZIP_RATIO_MAX;
-      return messageBytes >= Integer.BYTES && messageBytes <= data.writerIndex() - at
-          ? Math.min(most, data.getUnsignedIntLE(at + (int) messageBytes - Integer.BYTES))
-          : most;
+    private void noteCompressed(ByteBuf data, int end, int bytes) {
+      for (int at = end - Math.min(bytes, Integer.BYTES); at < end; at++) {
+        lastBytes = (lastBytes | (long) data.getUnsignedByte(at) << Integer.SIZE) >>> Byte.SIZE;
+      }
+      if (missingBytes == 0) {
+        reportArrival(lastBytes);
+      }
     }
 
-    /**
-     * Tells the listener, before gRPC sees the first message, to what size it may inflate. That is
-     * 0 unless it is compressed and large. Call this before the stream's first data.
-     */
-    void onFirstPrefix(LongConsumer listener) {
-      onFirstPrefix = listener;
+    private void reportFrame(boolean isLast) {
+      if (isLast) {
+        reportArrival(0);
+      } else if (first != null && message == 0) {
+        first.arriving(messageBytes);
+      }
     }
 
-    /** Returns how much of the current message arrives without a turn. */
+    private void reportArrival(long inflatedBytes) {
+      FirstMessage listener = first;
+      first = null;
+      if (listener != null) {
+        listener.arrived(inflatedBytes);
+      }
+    }
+
+    /** Sets the listener. Call this before the stream's first data. */
+    void listen(FirstMessage listener) {
+      first = listener;
+    }
+
+    /** Returns whether a message of this size needs a turn now. */
+    boolean isLarge(long bytes) {
+      return bytes > unaskedBytesMax();
+    }
+
+    /** Returns how much of the current message has arrived, or will do so without a turn. */
     long unaskedBytes() {
-      return Math.min(messageBytes, Math.max(flow.initialWindowSize(), NARROW_BYTES));
+      return Math.min(
+          messageBytes, Math.max(messageBytes - missingBytes, flow.initialWindowSize()));
     }
 
     /** Returns the size of this message if it is large and still arriving; otherwise 0. */
     long bytesIfLarge(int number) {
-      return number == message && missingBytes > 0 && messageBytes > unaskedBytesMax()
-          ? messageBytes
-          : 0;
+      return number == message && missingBytes > 0 && isLarge(messageBytes) ? messageBytes : 0;
     }
 
     /** Lets the client send no more of this message than it may already. */
@@ -231,7 +270,9 @@ final class StreamWindows extends Http2FrameListenerDecorator {
       if (missingBytes > 0) {
         // Netty announces a window only if at least half of it is new.
         long bytes = Math.max(messageBytes + STREAM_BYTES, 2L * Http2CodecUtil.DEFAULT_WINDOW_SIZE);
-        resize(stream, (int) Math.min(bytes, Integer.MAX_VALUE / 2));
+        resize(stream, (int) bytes);
+        resize(connection.connectionStream(), connectionBytes() + (int) missingBytes);
+        resize(connection.connectionStream(), connectionBytes());
       }
       resize(stream, flow.initialWindowSize());
       channel.flush();

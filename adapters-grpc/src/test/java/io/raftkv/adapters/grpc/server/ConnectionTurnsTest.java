@@ -10,7 +10,7 @@ import io.raftkv.testkit.time.RealTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The order of a connection's large messages, and when its streams get narrow windows. */
@@ -19,26 +19,72 @@ final class ConnectionTurnsTest {
 
   private final ByteBudget budget = new ByteBudget(8 * MESSAGE_BYTES, RealTime.SCHEDULER);
   private final AtomicLong unasked = new AtomicLong();
+  private final AtomicLong clock = new AtomicLong();
+  private final List<String> events = new ArrayList<>();
   private final ConnectionTurns turns = newConnection();
 
   private ConnectionTurns newConnection() {
-    return new ConnectionTurns(ClientId.INTERNAL, budget, unasked);
+    return new ConnectionTurns(ClientId.INTERNAL, budget, unasked, clock::get);
+  }
+
+  private final class Message implements ConnectionTurns.Waiter {
+    private final String name;
+
+    Message(String name) {
+      this.name = name;
+    }
+
+    @Override
+    public void ask() {
+      events.add(name);
+    }
+
+    @Override
+    public void shed() {
+      events.add("shed " + name);
+    }
+  }
+
+  private Message add(String name, long nanosLeft) {
+    Message message = new Message(name);
+    turns.add(message, MESSAGE_BYTES, nanosLeft, false);
+    return message;
+  }
+
+  private void end(Message message, boolean hasArrived) {
+    turns.remove(message, MESSAGE_BYTES, hasArrived);
   }
 
   @Test
-  void theNewestGoFirstOnceACallerHasWaitedInVainAndUntilNoneWaits() {
-    List<Integer> asked = new ArrayList<>();
-    List<Runnable> asks =
-        IntStream.range(0, 8).<Runnable>mapToObj(i -> () -> asked.add(i)).toList();
-    asks.subList(0, 6).forEach(ask -> turns.add(ask, MESSAGE_BYTES));
-    turns.remove(asks.get(0), MESSAGE_BYTES, true);
-    turns.remove(asks.get(2), MESSAGE_BYTES, false);
-    for (int i = 0; i < 3; i++) {
-      turns.remove(asks.get(asked.getLast()), MESSAGE_BYTES, true);
-    }
-    asks.subList(6, 8).forEach(ask -> turns.add(ask, MESSAGE_BYTES));
-    turns.remove(asks.get(asked.getLast()), MESSAGE_BYTES, true);
-    assertEquals(List.of(0, 1, 5, 4, 3, 6), asked);
+  void anImpatientCallerHarmsNoOther() {
+    Message first = add("first", 1_000);
+    Message second = add("second", 1_000);
+    var _ = add("third", 1_000);
+    clock.set(900);
+    Message impatient = add("impatient", 30);
+    clock.set(930);
+    end(impatient, false);
+    end(first, true);
+    end(second, true);
+    assertEquals(List.of("first", "second", "third"), events);
+  }
+
+  @Test
+  void onceACallerHasWaitedInVainThoseThatHaveUsedHalfOfTheirTimeAreShedForAWhile() {
+    Message first = add("first", 1_000);
+    Message vain = add("vain", 1_000);
+    Message late = add("late", 1_100);
+    Message patient = add("patient", Long.MAX_VALUE);
+    clock.set(800);
+    Message fresh = add("fresh", 1_000);
+    clock.set(1_000);
+    end(vain, false);
+    Stream.of(first, late, patient).forEach(one -> end(one, true));
+    clock.set(1_500);
+    var _ = add("of a later burst", 1_000);
+    clock.set(2_400);
+    end(fresh, true);
+    assertEquals(List.of("first", "shed late", "patient", "fresh", "of a later burst"), events);
   }
 
   @Test
@@ -52,11 +98,10 @@ final class ConnectionTurnsTest {
     quiet.addUnasked(16_000);
     assertTrue(other.isCrowded() && turns.isCrowded());
     assertFalse(quiet.isCrowded());
-    Runnable ask = () -> {};
-    turns.add(ask, MESSAGE_BYTES);
+    Message large = add("large", 1_000);
     turns.addUnasked(-202_000);
     assertTrue(turns.isCrowded());
-    turns.remove(ask, MESSAGE_BYTES, true);
+    end(large, true);
     assertFalse(turns.isCrowded());
   }
 }

@@ -22,6 +22,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongPredicate;
@@ -146,6 +147,19 @@ final class BurstsTest {
       assertTrue(reply.get().hasHeader());
     }
     assertTrue(kv.put(put).get().hasHeader(), "the connection goes on with its usual window");
+  }
+
+  @Test
+  void aCompressedPutAsksForNoMoreMemoryThanItIsLikelyToNeed() throws Exception {
+    byte[] value = new byte[40_000];
+    new Random(1).nextBytes(value);
+    PutRequest put = putOf(0).toBuilder().setValue(ByteString.copyFrom(value)).build();
+    try { // it fits the reserve, which a turn of the greatest size would not
+      assertTrue(
+          KVGrpc.newBlockingStub(served.channel).withCompression("gzip").put(put).hasHeader());
+    } finally {
+      blocker.end();
+    }
   }
 
   @ParameterizedTest
