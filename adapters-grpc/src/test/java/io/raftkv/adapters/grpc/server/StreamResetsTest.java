@@ -2,6 +2,7 @@ package io.raftkv.adapters.grpc.server;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.grpc.fixture.ServedCalls;
 import io.raftkv.application.port.auth.RateLimiter;
@@ -14,10 +15,19 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class StreamResetsTest {
+  private static final int DATA = 0;
   private static final int HEADERS = 1;
   private static final int RST_STREAM = 3;
   private static final int SETTINGS = 4;
+  private static final int END_STREAM = 1;
   private static final int END_HEADERS = 4;
+
+  private static final String PUT =
+      literal(":method", "POST")
+          + literal(":scheme", "http")
+          + literal(":path", "/" + KVGrpc.getPutMethod().getFullMethodName())
+          + literal("content-type", "application/grpc")
+          + literal("te", "trailers");
 
   private static void send(DataOutputStream out, int type, int flags, int stream, String payload)
       throws IOException {
@@ -47,12 +57,6 @@ final class StreamResetsTest {
 
   @Test
   void aRefusedCallWhoseBodyNeverComesIsResetAfterItsResponse() throws IOException {
-    String put =
-        literal(":method", "POST")
-            + literal(":scheme", "http")
-            + literal(":path", "/" + KVGrpc.getPutMethod().getFullMethodName())
-            + literal("content-type", "application/grpc")
-            + literal("te", "trailers");
     try (ServedCalls served = new ServedCalls(true, RateLimiter.NONE, null);
         Socket socket =
             new Socket(
@@ -63,10 +67,26 @@ final class StreamResetsTest {
       out.writeBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
       send(out, SETTINGS, 0, 0, "");
       for (int stream : List.of(1, 3)) {
-        send(out, HEADERS, END_HEADERS, stream, put);
+        send(out, HEADERS, END_HEADERS, stream, PUT);
         var _ = expect(in, HEADERS, stream);
         assertArrayEquals(new byte[4], expect(in, RST_STREAM, stream), "NO_ERROR");
       }
+    }
+  }
+
+  @Test
+  void aCompressedCallThatEndsWithinThePrefixOfItsMessageIsEnded() throws IOException {
+    try (ServedCalls served = new ServedCalls();
+        Socket socket =
+            new Socket(
+                served.endpoint.address().getAddress(), served.endpoint.address().getPort())) {
+      socket.setSoTimeout(10_000);
+      DataOutputStream out = new DataOutputStream(socket.getOutputStream());
+      out.writeBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
+      send(out, SETTINGS, 0, 0, "");
+      send(out, HEADERS, END_HEADERS, 1, PUT + literal("grpc-encoding", "gzip"));
+      send(out, DATA, END_STREAM, 1, "\1\0\0");
+      assertTrue(expect(new DataInputStream(socket.getInputStream()), HEADERS, 1).length > 0);
     }
   }
 }
