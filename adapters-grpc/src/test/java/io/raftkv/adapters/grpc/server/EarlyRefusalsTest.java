@@ -20,6 +20,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.raftkv.adapters.grpc.call.UnaryResponder;
 import io.raftkv.adapters.grpc.fixture.ServedCalls;
 import io.raftkv.application.api.Refusal;
+import io.raftkv.application.port.auth.RateLimiter;
 import io.raftkv.application.problem.Problems;
 import io.raftkv.protocol.v1.GetRequest;
 import io.raftkv.protocol.v1.KVGrpc;
@@ -167,7 +168,8 @@ final class EarlyRefusalsTest {
 
   @Test
   void anEndpointRefusesALastingExcessBeforeItHasARequestId() throws Exception {
-    try (ServedCalls served = new ServedCalls()) {
+    // With less memory the puts would wait for turns, where they are shed with their request ids.
+    try (ServedCalls served = new ServedCalls(false, RateLimiter.NONE, null, 1 << 30)) {
       served.log.held = new CompletableFuture<>();
       var kv = KVGrpc.newFutureStub(served.channel);
       PutRequest put = PUT.toBuilder().setValue(PUT.getValue().substring(0, 4_000)).build();
