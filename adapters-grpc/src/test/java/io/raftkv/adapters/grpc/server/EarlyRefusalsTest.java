@@ -25,6 +25,7 @@ import io.raftkv.application.problem.Problems;
 import io.raftkv.protocol.v1.GetRequest;
 import io.raftkv.protocol.v1.KVGrpc;
 import io.raftkv.protocol.v1.PutRequest;
+import io.raftkv.testkit.ScriptedLog;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -50,6 +51,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class EarlyRefusalsTest {
   private final StatusRuntimeException overloaded =
       UnaryResponder.error(Problems.of(Refusal.OVERLOADED));
+  private static final int CALLS = 400;
   private static final PutRequest PUT =
       PutRequest.newBuilder()
           .setKey(ByteString.copyFromUtf8("a"))
@@ -170,27 +172,42 @@ final class EarlyRefusalsTest {
   void anEndpointRefusesALastingExcessBeforeItHasARequestId() throws Exception {
     // With less memory the puts would wait for turns, where they are shed with their request ids.
     try (ServedCalls served = new ServedCalls(false, RateLimiter.NONE, null, 1 << 30)) {
-      served.log.held = new CompletableFuture<>();
       var kv = KVGrpc.newFutureStub(served.channel);
       PutRequest put = PUT.toBuilder().setValue(PUT.getValue().substring(0, 4_000)).build();
       // Each call that ends is replaced at once. A wait for the oldest one would let the queue
       // drain.
       BlockingQueue<Future<?>> ended = new LinkedBlockingQueue<>();
-      int calls = 0;
       Deadline end = Deadline.after(30, TimeUnit.SECONDS);
       String trailers = "";
-      while (!trailers.contains("retry-after") || trailers.contains("x-request-id")) {
+      for (int sent = 0;
+          !trailers.contains("retry-after") || trailers.contains("x-request-id");
+          sent++) {
         assertFalse(end.isExpired(), trailers);
-        for (; calls < 200 * Runtime.getRuntime().availableProcessors(); calls++) {
-          var call = kv.withDeadlineAfter(400, TimeUnit.MILLISECONDS).put(put);
-          call.addListener(() -> ended.add(call), Runnable::run);
+        if (sent % CALLS == 0) {
+          passOneBatch(served.log);
         }
-        calls--;
-        trailers =
-            String.valueOf(
-                Status.trailersFromThrowable(
-                    assertThrows(ExecutionException.class, ended.take()::get)));
+        var call = kv.withDeadlineAfter(400, TimeUnit.MILLISECONDS).put(put);
+        call.addListener(() -> ended.add(call), Runnable::run);
+        trailers = sent < CALLS ? "" : trailersOf(ended.take());
       }
+    }
+  }
+
+  /** Keeps a log slow. Before a stopped one, group commit would fill, and no queue would form. */
+  private static void passOneBatch(ScriptedLog log) {
+    CompletableFuture<Void> earlier = log.held;
+    log.held = new CompletableFuture<>();
+    if (earlier != null) {
+      earlier.complete(null);
+    }
+  }
+
+  private static String trailersOf(Future<?> ended) throws InterruptedException {
+    try {
+      var _ = ended.get();
+      return "";
+    } catch (ExecutionException e) {
+      return String.valueOf(Status.trailersFromThrowable(e));
     }
   }
 }
