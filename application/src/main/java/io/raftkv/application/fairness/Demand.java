@@ -24,9 +24,6 @@ final class Demand {
   /** The objects of one parsed operation, in the API's message and in the store's request. */
   private static final int OPERATION_BYTES = 320;
 
-  /** The objects of a gRPC call, as a histogram of the heap shows them. */
-  private static final int CALL_BYTES = 3_600;
-
   private final @Nullable Key root;
   private final Fairness fairness;
   private long bytes;
@@ -46,7 +43,7 @@ final class Demand {
 
   /** Estimates the memory of the request while it waits. */
   long heapBytes() {
-    return CALL_BYTES + bytes + keys * OPERATION_BYTES;
+    return Fairness.CALL_BYTES + bytes + keys * OPERATION_BYTES;
   }
 
   /** Returns the most keys that the call visits. */

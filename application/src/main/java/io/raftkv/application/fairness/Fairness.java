@@ -19,6 +19,9 @@ public final class Fairness {
   /** A longer deadline would overflow the clock's arithmetic. */
   private static final Duration PATIENCE_MAX = Duration.ofDays(1);
 
+  /** The objects of a gRPC call that waits, as a histogram of the heap shows them. */
+  public static final int CALL_BYTES = 3_600;
+
   private static final Duration STUCK = Duration.ofMillis(250);
   private static final Duration BULK_STUCK = Duration.ofSeconds(2);
 

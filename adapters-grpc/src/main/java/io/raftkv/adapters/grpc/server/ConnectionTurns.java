@@ -83,11 +83,23 @@ final class ConnectionTurns {
   void addUnasked(long bytes) {
     unaskedBytes += bytes;
     long room = turnBytes - unaskedOfAll.addAndGet(bytes);
-    if (!isCrowded && unaskedBytes > Math.max(FEW_BYTES, room / ROOM_PARTS)) {
+    checkCrowded(room / ROOM_PARTS);
+    checkCalm();
+  }
+
+  /**
+   * Notes that a message has to wait. Further ones would keep their early bytes for long, and gain
+   * no time by them.
+   */
+  void noteShortage() {
+    checkCrowded(0);
+  }
+
+  private void checkCrowded(long shareBytes) {
+    if (!isCrowded && unaskedBytes > Math.max(FEW_BYTES, shareBytes)) {
       isCrowded = true;
       onChange.run();
     }
-    checkCalm();
   }
 
   private void checkCalm() {

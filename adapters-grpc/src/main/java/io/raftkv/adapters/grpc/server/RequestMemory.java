@@ -19,6 +19,7 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.application.budget.BodyTurn;
 import io.raftkv.application.budget.ByteBudget;
 import io.raftkv.application.fairness.ClientId;
+import io.raftkv.application.fairness.Fairness;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.application.problem.Problems;
 import java.net.InetSocketAddress;
@@ -42,9 +43,6 @@ import org.jspecify.annotations.Nullable;
 public final class RequestMemory extends ServerStreamTracer.Factory implements ServerInterceptor {
   /** The time in which a counted message must arrive, so that no stalled client keeps memory. */
   public static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
-
-  /** The objects of a call, as a histogram of the heap shows them. */
-  private static final int CALL_BYTES = 3_600;
 
   /** The ratio of compression up to which the turn for a message's arrival is enough. */
   private static final int USUAL_RATIO = 4;
@@ -275,6 +273,9 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
       long size = Math.max(wireBytes, plainBytes);
       long bytes = large == null ? size : large.bytesWithoutTurn(size);
       noteUnasked(waits || bytes > StreamWindows.NARROW_BYTES ? bytes : 0);
+      if (waits && window != null) {
+        window.noteShortage();
+      }
       long counted = waits || bytes > ByteBudget.SMALL_BYTES ? bytes : 0;
       if (!share.count(counted) || !hold(counted)) {
         refuse(Problems.noMemoryForRequest());
@@ -410,13 +411,13 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
         this.isUnread = isUnread;
         this.stream = stream;
         this.number = number;
-        this.bytes = bytes + CALL_BYTES;
+        this.bytes = bytes + Fairness.CALL_BYTES;
         earlyBytes = stream.unaskedBytes();
       }
 
       /** Returns the memory that the turn does not cover, if gRPC has read so many bytes. */
       long bytesWithoutTurn(long readBytes) {
-        return hasBegun ? readBytes - bytes : Math.max(readBytes, earlyBytes) + CALL_BYTES;
+        return hasBegun ? readBytes - bytes : Math.max(readBytes, earlyBytes) + Fairness.CALL_BYTES;
       }
 
       @Override

@@ -293,10 +293,19 @@ final class StreamWindows extends Http2FrameListenerDecorator {
 
     /** Counts bytes that have arrived without a turn, or gives them back. For any thread. */
     void addUnasked(long bytes) {
+      soon(() -> turns.addUnasked(bytes));
+    }
+
+    /** Notes that the current message has to wait for its turn. For any thread. */
+    void noteShortage() {
+      soon(turns::noteShortage);
+    }
+
+    private void soon(Runnable step) {
       if (channel.eventLoop().inEventLoop()) {
-        turns.addUnasked(bytes);
+        step.run();
       } else {
-        later(() -> turns.addUnasked(bytes));
+        later(step);
       }
     }
 

@@ -88,6 +88,16 @@ final class ConnectionTurnsTest {
   }
 
   @Test
+  void aConnectionWhoseMessagesWaitMayHoldOnlyAFewWindows() {
+    turns.addUnasked(20_000);
+    turns.noteShortage();
+    turns.addUnasked(60_000);
+    assertFalse(turns.isCrowded());
+    turns.noteShortage();
+    assertTrue(turns.isCrowded());
+  }
+
+  @Test
   void aConnectionIsCrowdedSoonerIfOthersHoldMuchAndUntilItsBurstHasEnded() {
     ConnectionTurns other = newConnection();
     ConnectionTurns quiet = newConnection();

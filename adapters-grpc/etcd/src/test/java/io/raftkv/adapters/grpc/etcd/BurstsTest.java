@@ -115,7 +115,7 @@ final class BurstsTest {
   /**
    * Each burst is larger than the node's memory for requests, or inflates to more.
    *
-   * @param earlier the number of large puts that wait before the burst; 64 crowd the connection
+   * @param earlier the number of large puts that wait before the burst, and crowd the connection
    */
   @ParameterizedTest
   @CsvSource({
@@ -133,7 +133,7 @@ final class BurstsTest {
       for (int i = 0; i < earlier; i++) {
         replies.add(KVGrpc.newFutureStub(served.channel).put(putOf(400_000)));
       }
-      awaitTaken(taken -> taken >= budget.turnBytes() + earlier * 12_000L);
+      awaitTaken(taken -> taken >= budget.turnBytes() + earlier * 4_000L);
       for (int i = 0; i < puts; i++) {
         replies.add(kv.put(put));
       }
@@ -147,6 +147,28 @@ final class BurstsTest {
       assertTrue(reply.get().hasHeader());
     }
     assertTrue(kv.put(put).get().hasHeader(), "the connection goes on with its usual window");
+  }
+
+  /** Otherwise a few connections would fill the memory with the first windows of their calls. */
+  @Test
+  void onceSomePutsWaitTheFurtherOnesOfTheirConnectionSendLittle() throws Exception {
+    int puts = 50;
+    var kv = KVGrpc.newFutureStub(served.channel);
+    RangeRequest get = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("b")).build();
+    List<Future<PutResponse>> replies = new ArrayList<>();
+    try {
+      for (int i = 0; i < puts; i++) {
+        assertEquals(0, kv.range(get).get().getCount()); // the client learns the newest window
+        replies.add(kv.put(putOf(270_000)));
+      }
+      awaitTaken(taken -> taken > budget.turnBytes() + puts * 4_000L);
+      assertTrue(budget.taken() < budget.turnBytes() + puts * 8_000L, budget.taken() + " bytes");
+    } finally {
+      blocker.end();
+    }
+    for (Future<PutResponse> reply : replies) {
+      assertTrue(reply.get().hasHeader());
+    }
   }
 
   @Test
