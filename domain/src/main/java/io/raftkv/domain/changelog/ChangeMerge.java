@@ -86,13 +86,13 @@ public final class ChangeMerge {
       merged.add(whole(record));
       if (record.ordering() instanceof ChangeEvent.Released(RangeTransfer transfer)
           && !inputs.containsKey(transfer.shard())) {
-        return batch(
-            storeId, lastMillis(), ChangeBatch.End.PARTIAL); // the new group must be read first
+        // The new group must be read first.
+        return batch(storeId, mergedUntilMillis(), ChangeBatch.End.PARTIAL);
       }
     }
     if (inputs.values().stream()
         .anyMatch(input -> input.leftOfFirst > 0 || input.first.end() == ChangeBatch.End.PARTIAL)) {
-      return batch(storeId, lastMillis(), ChangeBatch.End.PARTIAL);
+      return batch(storeId, mergedUntilMillis(), ChangeBatch.End.PARTIAL);
     }
     List<ChangeBatch.End> ends =
         inputs.values().stream().map(input -> input.first.end()).distinct().toList();
@@ -100,8 +100,15 @@ public final class ChangeMerge {
         storeId, askedMillis, ends.size() == 1 ? ends.getFirst() : ChangeBatch.End.CURRENT);
   }
 
-  private long lastMillis() {
-    return merged.isEmpty() ? 0 : merged.getLast().atMillis();
+  /**
+   * Returns the time up to which a partial batch has all writes; 0 if it is empty. A record that
+   * waits for another group may be older than those that were merged.
+   */
+  private long mergedUntilMillis() {
+    return inputs.values().stream()
+        .filter(input -> !input.records.isEmpty())
+        .mapToLong(input -> input.records.element().atMillis())
+        .reduce(merged.isEmpty() ? 0 : merged.getLast().atMillis(), Math::min);
   }
 
   private ChangeBatch batch(long storeId, long completeMillis, ChangeBatch.End end) {

@@ -101,6 +101,15 @@ final class ChangeMergeTest {
   }
 
   @Test
+  void aBatchIsCompleteOnlyUpToACommitThatWaits() {
+    round(0, record(0, 1, 10, "p", new ChangeEvent.Committed(TXN, List.of(1L))));
+    ChangeRecord later = record(1, 1, 20, "later");
+    merge.add(1, new GroupChanges(List.of(later), later.end(), ChangeBatch.End.PARTIAL, List.of()));
+
+    assertEquals(10, assertMerged("[[later]]", ChangeBatch.End.PARTIAL).completeMillis());
+  }
+
+  @Test
   void keysAreReleasedBeforeTheyAreAcquiredAndTheirShardEndsThen() {
     RangeTransfer back = new RangeTransfer(1, true);
     round(0, record(0, 1, 10, "acquired", new ChangeEvent.Acquired(back)));
