@@ -198,6 +198,8 @@ final class DataRecipesIT {
 
   @Test
   void tools() throws Exception {
+    Programs.require("etcdctl", "etcd-client");
+    Programs.require("etcd", "etcd-server");
     try (RecipeShell page = site.open("tools.md").without("doctor")) {
       String snapshot = "curl -X POST 127.0.0.1:8081/admin/snapshot\n";
       site.serve(page, node(2) + " --raft.bootstrap");
@@ -228,6 +230,8 @@ final class DataRecipesIT {
       page.runNext(true); // verify
       page.run("raftkv restore", "Restored 10 keys");
       page.prepare("rm -r data; mv sound data");
+      site.startEtcd(page);
+      page.run("check-etcd", "effect of flag --enable-pprof\nThe swap will work");
       page.runNext(true); // dump
       page.runUntil("--dry-run");
       page.runNext(true);
