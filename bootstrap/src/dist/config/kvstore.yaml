@@ -23,6 +23,7 @@
 #  quota_bytes: 0
 #  disk_quota_bytes: auto
 #  erase_interval: 168h
+#  defrag_keeps_history: false
 #  scrub_bytes_per_second: 4194304
 #  snapshot_every: auto
 

@@ -143,7 +143,7 @@ public final class ConfigFile {
   }
 
   private void value(Setting<?> setting, String name, Node node) throws ConfigException {
-    String text = text(name, node, setting.type().isList());
+    String text = text(setting, name, node, setting.type().isList());
     String earlier = lines.putIfAbsent(setting.name(), where(node));
     if (earlier != null) {
       throw new ConfigException(
@@ -153,14 +153,16 @@ public final class ConfigFile {
   }
 
   /** Returns the text of a value. A setting with several values may have a YAML list. */
-  private String text(String name, Node node, boolean list) throws ConfigException {
+  private String text(Setting<?> setting, String name, Node node, boolean list)
+      throws ConfigException {
     if (node instanceof ScalarNode scalar && !node.getTag().equals(Tag.NULL)) {
       if (!node.getTag().startsWith(Tag.PREFIX)) {
         throw new ConfigException(
             where(node) + ": " + name + " must be written in quotes, since it begins with !");
       }
       String folder = String.valueOf(path.toAbsolutePath().getParent());
-      return Interpolation.expand(scalar.getValue(), environment, folder, where(node));
+      return new Interpolation(environment, folder, where(node), setting.isSecret())
+          .expand(scalar.getValue());
     }
     if (!list || !(node instanceof SequenceNode sequence)) {
       throw new ConfigException(
@@ -168,7 +170,7 @@ public final class ConfigFile {
     }
     List<String> texts = new ArrayList<>();
     for (Node element : sequence.getValue()) {
-      String text = text(name, element, false);
+      String text = text(setting, name, element, false);
       if (text.contains(",")) {
         throw new ConfigException(where(element) + ": " + name + ": an element must have no comma");
       }

@@ -97,7 +97,7 @@ public final class EtcdSettings {
   public static final Setting<Long> MAX_REQUEST_BYTES =
       TABLE.plain(
           "etcd.max_request_bytes",
-          SettingType.number("bytes", 1, REQUEST_BYTES_MAX),
+          SettingType.size(1, REQUEST_BYTES_MAX),
           Long.toString(REQUEST_BYTES_DEFAULT),
           "the largest write of a client of etcd, in bytes; the same on all nodes");
 

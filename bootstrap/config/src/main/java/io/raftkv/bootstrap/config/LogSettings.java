@@ -17,7 +17,7 @@ public final class LogSettings {
   public static final Setting<Long> FILE_BYTES =
       TABLE.plain(
           "observability.log_file_bytes",
-          SettingType.number("bytes", 0, Long.MAX_VALUE),
+          SettingType.size(0, Long.MAX_VALUE),
           "0",
           "the size at which a log file is rotated; 0 means never");
   public static final Setting<Long> FILES_KEPT =

@@ -1,5 +1,7 @@
 package io.raftkv.bootstrap.config;
 
+import java.util.stream.Stream;
+
 /**
  * The unparsed text of a setting, from a flag, a variable or the file.
  *
@@ -12,6 +14,13 @@ public record RawSetting(Setting<?> setting, String name, String text, String or
 
   /** Returns the value, read by the setting's type. */
   Configuration.Assigned assigned() throws ConfigException {
+    if (setting.isSecret() && hasPlaceholder()) {
+      throw new ConfigException(
+          origin
+              + ": "
+              + name
+              + " is a placeholder that nothing has replaced; give the secret itself");
+    }
     try {
       return new Configuration.Assigned(text, setting.read(text), origin);
     } catch (SettingType.BadValueException e) {
@@ -25,6 +34,12 @@ public record RawSetting(Setting<?> setting, String name, String text, String or
       String given = hidden ? "" : ", not \"" + onOneLine(shortened(text)) + "\"";
       throw new ConfigException(origin + ": " + name + " must be " + e.getMessage() + given);
     }
+  }
+
+  private boolean hasPlaceholder() {
+    return Interpolation.isPlaceholder(text)
+        || (setting.type().isList()
+            && Stream.of(text.split(",", -1)).anyMatch(Interpolation::isPlaceholder));
   }
 
   private static String shortened(String text) {

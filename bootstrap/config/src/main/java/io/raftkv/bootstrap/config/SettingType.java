@@ -2,6 +2,7 @@ package io.raftkv.bootstrap.config;
 
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.time.GoDuration;
+import java.math.BigDecimal;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.InvalidPathException;
@@ -15,7 +16,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The type of a setting: how its text is read and its value is written.
@@ -26,6 +30,8 @@ import java.util.stream.Collectors;
  */
 record SettingType<T>(String name, Reader<T> reader, Function<T, String> writer) {
   static final String AUTO = "auto";
+  private static final Pattern SIZE =
+      Pattern.compile("(?<number>\\+?[0-9]+(?:\\.[0-9]+)?) ?(?:(?<unit>[KMGT])(?<binary>I)?)?B?");
 
   static final SettingType<Boolean> BOOL =
       new SettingType<>("bool", SettingType::bool, value -> value.toString());
@@ -96,6 +102,37 @@ record SettingType<T>(String name, Reader<T> reader, Function<T, String> writer)
           throw new BadValueException("a whole number from " + least + " to " + most);
         },
         value -> value.toString());
+  }
+
+  /** Returns the type of a number of bytes, which may have a unit such as MB or MiB. */
+  static SettingType<Long> size(long least, long most) {
+    return new SettingType<>(
+        "bytes",
+        text -> {
+          BigDecimal bytes = bytesOf(text);
+          if (bytes == null
+              || bytes.compareTo(BigDecimal.valueOf(least)) < 0
+              || bytes.compareTo(BigDecimal.valueOf(most)) > 0) {
+            throw new BadValueException(
+                "a whole number from " + least + " to " + most + ", or a size such as 4MB or 4MiB");
+          }
+          return bytes.longValue();
+        },
+        value -> value.toString());
+  }
+
+  private static @Nullable BigDecimal bytesOf(String text) {
+    Matcher size = SIZE.matcher(text.toUpperCase(Locale.ROOT));
+    if (!size.matches()) {
+      return null;
+    }
+    BigDecimal number = new BigDecimal(size.group("number"));
+    String unit = size.group("unit");
+    if (unit == null) {
+      return number.scale() == 0 ? number : null;
+    }
+    BigDecimal step = BigDecimal.valueOf(size.group("binary") == null ? 1000 : 1024);
+    return number.multiply(step.pow(1 + "KMGT".indexOf(unit)));
   }
 
   /** Returns a type that also takes {@code auto}, which it reads as an empty value. */

@@ -62,7 +62,7 @@ public final class Settings {
   public static final Setting<Long> WAL_BATCH_BYTES =
       plain(
           "wal.batch_bytes",
-          SettingType.number("bytes", 1, 64L << 20),
+          SettingType.size(1, 64L << 20),
           "1048576",
           "the largest size of one log entry, in bytes");
 
@@ -77,7 +77,7 @@ public final class Settings {
   public static final Setting<Long> WAL_SEGMENT_SIZE =
       plain(
           "wal.segment_size",
-          SettingType.number("bytes", 1 << 20, 1 << 30),
+          SettingType.size(1 << 20, 1 << 30),
           "67108864",
           "the size of a log segment, in bytes");
 
@@ -157,15 +157,16 @@ public final class Settings {
   public static final Setting<Long> HISTORY_BYTES =
       plain(
           "storage.history_bytes",
-          SettingType.number("bytes", 0, Long.MAX_VALUE),
+          SettingType.size(0, Long.MAX_VALUE),
           "67108864",
-          "the most memory for the history, in bytes; never more than an eighth of the heap;"
-              + " if storage.disk_quota_bytes is a number above 0, the default is 256 MiB");
+          "the most memory for the history, in bytes; never more than an eighth of the heap,"
+              + " besides what the keys leave of theirs; if storage.disk_quota_bytes is a number"
+              + " above 0, the default is 256 MiB");
 
   public static final Setting<Long> QUOTA_BYTES =
       plain(
           "storage.quota_bytes",
-          SettingType.number("bytes", 0, Long.MAX_VALUE),
+          SettingType.size(0, Long.MAX_VALUE),
           "0",
           "the most memory for keys and values, in bytes, with 140 bytes added for each key; beyond"
               + " it, writes that add data are refused; 0 means as much as the heap allows");
@@ -173,7 +174,7 @@ public final class Settings {
   public static final Setting<Optional<Long>> DISK_QUOTA_BYTES =
       plain(
           "storage.disk_quota_bytes",
-          SettingType.number("bytes", 0, 1L << 50).orAuto(),
+          SettingType.size(0, 1L << 50).orAuto(),
           SettingType.AUTO,
           "keeps values of 1 KiB and more on disk, and limits all keys and values to so many bytes;"
               + " 0 keeps all values in memory; auto means a quarter of the room on the disk, at most"
@@ -187,10 +188,18 @@ public final class Settings {
           "168h",
           "how often a node with values on disk erases the old values there; 0 means never");
 
+  public static final Setting<Boolean> DEFRAG_KEEPS_HISTORY =
+      plain(
+          "storage.defrag_keeps_history",
+          SettingType.BOOL,
+          "false",
+          "let etcdctl defrag only take a snapshot; otherwise it also erases the compacted history,"
+              + " which ends the undo of it");
+
   public static final Setting<Long> SCRUB_BYTES_PER_SECOND =
       plain(
           "storage.scrub_bytes_per_second",
-          SettingType.number("bytes", 0, 1L << 40),
+          SettingType.size(0, 1L << 40),
           "4194304",
           "how fast a node reads its values on disk to find damage, once a day; 0 means never");
 
@@ -402,14 +411,14 @@ public final class Settings {
   public static final Setting<Long> MAX_REQUEST_SIZE =
       plain(
           "performance.max_request_size",
-          SettingType.number("bytes", 1, 8 << 20),
+          SettingType.size(1, 8 << 20),
           "1048576",
           "the largest body of a request, in bytes");
 
   public static final Setting<Long> MAX_KEY_SIZE =
       plain(
           "performance.max_key_size",
-          SettingType.number("bytes", 1, 65_535),
+          SettingType.size(1, 65_535),
           "4096",
           "the longest key, in bytes");
 

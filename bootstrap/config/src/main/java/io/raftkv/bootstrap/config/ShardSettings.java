@@ -44,7 +44,7 @@ public final class ShardSettings {
   public static final Setting<Long> SPLIT_BYTES =
       TABLE.plain(
           "shards.split_bytes",
-          SettingType.number("bytes", 0, Long.MAX_VALUE),
+          SettingType.size(0, Long.MAX_VALUE),
           "0",
           "the memory above which a shard or the first group is split; 0 switches that off");
 

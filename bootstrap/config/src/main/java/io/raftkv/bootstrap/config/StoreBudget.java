@@ -125,4 +125,9 @@ public record StoreBudget(
   public double historyDivisor() {
     return Math.max(1, diskShareBytes / 2.0 / Math.max(1, historyBytes));
   }
+
+  /** Returns the limit for the history's blocks while the keys leave them all of their room. */
+  public long blockBytes() {
+    return historyBytes == 0 ? 0 : historyBytes + (long) (diskShareBytes / historyDivisor());
+  }
 }

@@ -357,4 +357,24 @@ final class ConfigSourceTest {
         print("--print-config", "--storage.data-dir=/d", "--raft.raft-dir=/r")
             .contains("  raft_dir: \"/r\"  # flag --raft.raft-dir\n"));
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "4000, 4000",
+    "4MB, 4000000",
+    "4 MiB, 4194304",
+    "1.5gi, 1610612736",
+    "2k, 2000",
+    "7B, 7"
+  })
+  void aSizeMayHaveAUnit(String text, long bytes) {
+    assertEquals(bytes, run(Map.of(), "--storage.quota-bytes=" + text).value(Settings.QUOTA_BYTES));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"1.5", "MB", "4XB", "-1MB", "9MiB", "99999999999999999999TB"})
+  void aWrongSizeIsRefusedWithAnExample(String text) {
+    String line = refusal(Map.of(), "--performance.max-request-size=" + text);
+    assertTrue(line.contains("from 1 to 8388608, or a size such as 4MB"), line);
+  }
 }
