@@ -15,6 +15,10 @@ final class Exceptions {
   /** The version of the server that has all methods. Earlier builds lack some. */
   private static final String COMPLETE_SINCE = "1.0.0";
 
+  private static final String PORT =
+      "; this client needs RaftKV's gRPC port (server.grpc_addr, 9090 by default), not that for HTTP"
+          + " or for etcd's clients";
+
   private Exceptions() {}
 
   /**
@@ -89,6 +93,7 @@ final class Exceptions {
             + ", which needs RaftKV "
             + COMPLETE_SINCE
             + " or newer"
+            + PORT
         : explanation(failure);
   }
 
@@ -100,7 +105,9 @@ final class Exceptions {
     return switch (failure.code()) {
       case RaftKvException.UNREACHABLE ->
           "no endpoint could be reached; check the addresses, that servers run there, and that both"
-              + " sides speak TLS or neither does";
+              + " sides speak TLS or neither does"
+              + PORT;
+      case "internal", "unknown" -> failure.message() + PORT; // what a web server causes
       case RaftKvException.CONNECTION_LOST -> "the connection was lost before the answer came";
       case RaftKvException.RESPONSE_TOO_LARGE ->
           "the answer is larger than this client takes; raise maxMessageBytes, or ask for less";

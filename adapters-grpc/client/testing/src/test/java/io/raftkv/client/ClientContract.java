@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 
 /** The tests that the client must pass with the real services and with the fake store alike. */
 abstract class ClientContract extends LeaseContract {
@@ -281,5 +282,23 @@ abstract class ClientContract extends LeaseContract {
       assertInstanceOf(WatchSignal.Opened.class, next(cursor));
       assertEquals(1, assertInstanceOf(WatchSignal.Progress.class, next(cursor)).revision());
     }
+  }
+
+  @Test
+  void keysAndValuesBeyondTheDefaultLimitsAreRefused() {
+    RaftKvClient client = client();
+    String longest = "k".repeat(4096);
+    String largest = "v".repeat(1 << 20);
+    assertEquals(new Written(1, 1), client.put(longest, largest));
+    for (Executable call :
+        List.<Executable>of(
+            () -> client.put(longest + "k", ""),
+            () -> client.get(longest + "k"),
+            () -> client.delete(longest + "k"))) {
+      assertEquals("key_too_large", assertThrows(RaftKvException.class, call).code());
+    }
+    assertEquals(
+        "request_too_large",
+        assertThrows(RaftKvException.class, () -> client.put("a", largest + "v")).code());
   }
 }

@@ -15,7 +15,6 @@ import io.raftkv.protocol.v1.ProclaimRequest;
 import io.raftkv.protocol.v1.ProclaimResponse;
 import io.raftkv.protocol.v1.UnlockRequest;
 import io.raftkv.protocol.v1.UnlockResponse;
-import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -40,14 +39,11 @@ final class FakeLocks {
     List<Contender> contenders = new ArrayList<>();
     for (ByteString key : keys.keysIn(KeyRange.newBuilder().setPrefix(prefix).build(), false)) {
       KeyValue kv = keys.read(key, keys.revision(), true);
-      String lease = key.substring(prefix.size()).toStringUtf8();
-      if (kv != null
-          && (lease.matches("[1-9a-f][0-9a-f]{0,15}")
-              || (kv.getLease() < 0 && key.equals(key(name, kv.getLease()))))) {
+      if (kv != null && kv.getLease() != 0 && key.equals(key(name, kv.getLease()))) {
         contenders.add(
             Contender.newBuilder()
                 .setKey(key)
-                .setLease(new BigInteger(lease, 16).longValue())
+                .setLease(kv.getLease())
                 .setToken(kv.getCreateRevision())
                 .setRevision(kv.getModRevision())
                 .setValue(kv.getValue())
@@ -67,9 +63,14 @@ final class FakeLocks {
   void join(LockRequest request) {
     leases.check(request.getLease());
     ByteString key = key(request.getName(), request.getLease());
-    if (keys.get(key) == null) {
+    FakeKeys.Stored known = keys.get(key);
+    if (known == null) {
       keys.put(key, request.getValue(), 0, request.getLease());
       keys.commit();
+    } else if (known.lease() != request.getLease()) {
+      throw FakeRefusal.conflict(
+          "key_exists",
+          "an ordinary key has the name that this lease needs below the lock; use another lease");
     }
   }
 

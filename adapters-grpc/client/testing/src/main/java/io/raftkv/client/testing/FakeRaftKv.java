@@ -31,6 +31,7 @@ public final class FakeRaftKv implements AutoCloseable {
 
   private final String name = "raftkv-" + UUID.randomUUID();
   private final FakeServices services = new FakeServices();
+  private final FakeLimits limits = new FakeLimits();
   private final Server server;
   private final ScheduledThreadPoolExecutor ticks;
 
@@ -38,6 +39,7 @@ public final class FakeRaftKv implements AutoCloseable {
     server =
         InProcessServerBuilder.forName(name)
             .directExecutor()
+            .intercept(limits)
             .addService(services)
             .addService(new FakeLeaseService(services))
             .addService(new FakeLockService(services))
@@ -80,6 +82,16 @@ public final class FakeRaftKv implements AutoCloseable {
   /** Returns a builder for clients of the store. */
   public RaftKvClientBuilder clientBuilder() {
     return RaftKvClient.builder().endpoints(endpoint());
+  }
+
+  /**
+   * Sets the limits to those of your servers' settings {@code performance.max_key_size} and {@code
+   * performance.max_request_size}. The defaults are the server's: 4096 bytes and 1 MiB.
+   *
+   * @throws IllegalArgumentException if no server can have these settings
+   */
+  public void limits(int maxKeySize, int maxRequestSize) {
+    limits.set(maxKeySize, maxRequestSize);
   }
 
   /**
