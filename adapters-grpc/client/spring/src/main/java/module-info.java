@@ -7,6 +7,7 @@ open module io.raftkv.client.spring {
   requires spring.beans;
   requires transitive spring.context;
   requires spring.core;
+  requires static micrometer.core;
   requires static spring.boot.actuator;
   requires static spring.boot.health;
   requires static spring.jcl;

@@ -22,8 +22,8 @@ import org.springframework.boot.logging.DeferredLogFactory;
 import org.springframework.core.env.MapPropertySource;
 
 /**
- * The handler of {@code spring.config.import=raftkv:PREFIX}. It reads the keys with the prefix
- * once, and makes each a property: the rest of the key, with dots for slashes.
+ * The handler of {@code spring.config.import=raftkv:PREFIX}. It reads the keys with the prefix, and
+ * makes each a property: the rest of the key, with dots for slashes.
  */
 final class PrefixImport
     implements ConfigDataLocationResolver<PrefixImport.Prefix>,
@@ -66,6 +66,37 @@ final class PrefixImport
     }
   }
 
+  /** The properties of a prefix at one moment. */
+  static final class Source extends MapPropertySource {
+    private final Prefix prefix;
+
+    private Source(Prefix prefix, Map<String, Object> properties) {
+      super(SCHEME + prefix.text, properties);
+      this.prefix = prefix;
+    }
+
+    private static Source read(Prefix prefix, RaftKvClient client) {
+      Map<String, Object> properties = new LinkedHashMap<>();
+      for (Entry entry : client.stream(RangeQuery.prefix(prefix.text)).toList()) {
+        properties.put(
+            entry.key().utf8().substring(prefix.text.length()).replace('/', '.'), entry.utf8());
+      }
+      return new Source(prefix, properties);
+    }
+
+    Source readAgain(RaftKvClient client) {
+      return read(prefix, client);
+    }
+
+    String keyPrefix() {
+      return prefix.text;
+    }
+
+    RaftKvProperties store() {
+      return prefix.store;
+    }
+  }
+
   @Override
   public boolean isResolvable(
       ConfigDataLocationResolverContext context, ConfigDataLocation location) {
@@ -92,12 +123,9 @@ final class PrefixImport
 
   @Override
   public ConfigData load(ConfigDataLoaderContext context, Prefix prefix) {
-    Map<String, Object> properties = new LinkedHashMap<>();
+    Source source;
     try (RaftKvClient client = prefix.store.clientBuilder().build()) {
-      for (Entry entry : client.stream(RangeQuery.prefix(prefix.text)).toList()) {
-        properties.put(
-            entry.key().utf8().substring(prefix.text.length()).replace('/', '.'), entry.utf8());
-      }
+      source = Source.read(prefix, client);
     } catch (RaftKvException e) {
       if (!prefix.optional) {
         throw new IllegalStateException("cannot import " + prefix + ": " + e.getMessage(), e);
@@ -105,9 +133,9 @@ final class PrefixImport
       log.warn("starting without " + prefix + ": " + e.getMessage());
       throw new ConfigDataResourceNotFoundException(prefix, e);
     }
-    if (properties.isEmpty()) {
+    if (source.getSource().isEmpty()) {
       throw new ConfigDataResourceNotFoundException(prefix);
     }
-    return new ConfigData(List.of(new MapPropertySource(SCHEME + prefix.text, properties)));
+    return new ConfigData(List.of(source));
   }
 }

@@ -3,14 +3,18 @@ package io.raftkv.client.spring;
 import io.raftkv.client.RaftKvClient;
 import io.raftkv.client.RaftKvClientBuilder;
 import io.raftkv.client.TlsOptions;
-import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.core.io.DefaultResourceLoader;
+import org.springframework.core.io.Resource;
 import org.springframework.util.ResourceUtils;
 
 /**
@@ -54,10 +58,22 @@ public record RaftKvProperties(
       @DefaultValue("") String key) {
     private static Path file(String location) {
       try {
+        if (location.startsWith(ResourceUtils.CLASSPATH_URL_PREFIX)) {
+          Resource resource = new DefaultResourceLoader().getResource(location);
+          return resource.isFile() ? resource.getFile().toPath() : copy(resource);
+        }
         return ResourceUtils.getFile(location).toPath();
-      } catch (FileNotFoundException e) {
+      } catch (IOException e) {
         throw new IllegalArgumentException("raftkv.tls needs files: " + e.getMessage(), e);
       }
+    }
+
+    /** Copies a file out of a jar. Only the owner can read the copy. */
+    private static Path copy(Resource resource) throws IOException {
+      byte[] content = resource.getContentAsByteArray();
+      Path copy = Files.createTempFile("raftkv-tls-", ".pem");
+      copy.toFile().deleteOnExit();
+      return Files.write(copy, content);
     }
 
     Optional<TlsOptions> options() {
@@ -77,19 +93,28 @@ public record RaftKvProperties(
 
   /** Returns a builder with these settings, for a bean of your own that needs further ones. */
   public RaftKvClientBuilder clientBuilder() {
+    return clientBuilder(System.getenv());
+  }
+
+  /** Spring also binds the variables of kvcli. They give way to the application's credentials. */
+  RaftKvClientBuilder clientBuilder(Map<String, String> variables) {
+    boolean logsIn = !(username + password).isEmpty();
+    boolean isTokenOfKvcli = token.equals(variables.get("RAFTKV_TOKEN"));
+    boolean isKeyOfKvcli = apiKey.equals(variables.get("RAFTKV_API_KEY"));
+    boolean hasOwnToken = !token.isEmpty() && !isTokenOfKvcli;
     RaftKvClientBuilder builder =
         RaftKvClient.builder()
             .endpoints(endpoints)
             .deadline(deadline)
             .directRouting(directRouting)
             .preferNearest(preferNearest);
-    if (!apiKey.isEmpty()) {
+    if (!apiKey.isEmpty() && !(isKeyOfKvcli && (logsIn || hasOwnToken))) {
       builder.apiKey(apiKey);
     }
-    if (!token.isEmpty()) {
+    if (hasOwnToken || (!token.isEmpty() && !logsIn && apiKey.isEmpty())) {
       builder.bearerToken(token);
     }
-    if (!(username + password).isEmpty()) {
+    if (logsIn) {
       builder.login(username, password);
     }
     tls.options().ifPresent(builder::tls);

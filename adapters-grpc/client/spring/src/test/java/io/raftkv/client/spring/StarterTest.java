@@ -7,15 +7,23 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftkv.client.RaftKvClient;
 import io.raftkv.client.RaftKvException;
 import io.raftkv.client.testing.FakeRaftKv;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,10 +33,15 @@ import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.actuate.health.Status;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.context.config.ConfigDataResourceNotFoundException;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.boot.logging.DeferredLog;
+import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
+import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 
 final class StarterTest {
   private final FakeRaftKv store = FakeRaftKv.start();
@@ -42,12 +55,42 @@ final class StarterTest {
     store.close();
   }
 
+  @ConfigurationProperties("pool")
+  static class Pool {
+    private volatile int size;
+
+    public void setSize(int size) {
+      this.size = size;
+    }
+  }
+
+  @ImportAutoConfiguration({
+    RaftKvAutoConfiguration.class,
+    RefreshAutoConfiguration.class,
+    ConfigurationPropertiesRebinderAutoConfiguration.class
+  })
+  @EnableConfigurationProperties(Pool.class)
+  static class CloudApplication {}
+
+  @ImportAutoConfiguration(RaftKvAutoConfiguration.class)
+  static class MeasuredApplication {
+    /** Like the binders of an application, this needs the client before the registry exists. */
+    @Bean
+    MeterRegistry registry(RaftKvClient client) {
+      return new SimpleMeterRegistry();
+    }
+  }
+
   private ConfigurableApplicationContext start(String... properties) throws IOException {
+    return start(Application.class, properties);
+  }
+
+  private ConfigurableApplicationContext start(Class<?> application, String... properties)
+      throws IOException {
     Files.writeString(
         directory.resolve("application.properties"),
         "raftkv.endpoints=" + store.endpoint() + "\n" + String.join("\n", properties));
-    return SpringApplication.run(
-        Application.class, "--spring.config.location=" + directory.toUri());
+    return SpringApplication.run(application, "--spring.config.location=" + directory.toUri());
   }
 
   private void put(String key, String value) {
@@ -170,5 +213,90 @@ final class StarterTest {
     assertLinesMatch(
         List.of("starting without the prefix app/ of RaftKV at .*in-process:none.*: .+"), warnings);
     assertFalse(warnings.toString().contains("secret"));
+  }
+
+  private static void await(BooleanSupplier condition) {
+    long deadline = System.nanoTime() + 20_000_000_000L;
+    while (!condition.getAsBoolean()) {
+      assertTrue(System.nanoTime() < deadline, "the properties do not follow");
+      LockSupport.parkNanos(5_000_000);
+    }
+  }
+
+  @Test
+  void theEnvironmentFollowsTheKeysAlsoAcrossALostHistory() throws IOException {
+    put("app/pool/size", "7");
+    try (var context = start("spring.config.import=raftkv:app/")) {
+      put("app/pool/size", "8");
+      await(() -> "8".equals(context.getEnvironment().getProperty("pool.size")));
+      store.refuseWatches(true);
+      store.cutWatches();
+      put("app/colour", "blue");
+      put("other", "");
+      store.compact(store.revision());
+      store.refuseWatches(false);
+      await(() -> "blue".equals(context.getEnvironment().getProperty("colour")));
+    }
+  }
+
+  @Test
+  void springCloudBindsItsBeansAnewAtEachChange() throws IOException {
+    put("app/pool/size", "7");
+    try (var context = start(CloudApplication.class, "spring.config.import=raftkv:app/")) {
+      assertEquals(7, context.getBean(Pool.class).size);
+      for (int size : List.of(8, 9)) {
+        put("app/pool/size", Integer.toString(size));
+        await(() -> context.getBean(Pool.class).size == size);
+      }
+    }
+    try (var context = start("raftkv.refresh=false")) {
+      assertFalse(context.containsBean("raftKvImportRefresher"));
+    }
+  }
+
+  @Test
+  void theCallsOfTheClientReachTheRegistry() throws IOException {
+    try (var context = start(MeasuredApplication.class)) {
+      context.getBean(RaftKvClient.class).put("k", "v");
+      MeterRegistry registry = context.getBean(MeterRegistry.class);
+      await(() -> registry.get("raftkv.client.calls").timer().count() == 1);
+    }
+  }
+
+  private static RaftKvProperties bound(Map<String, String> properties) {
+    return new Binder(new MapConfigurationPropertySource(properties))
+        .bindOrCreate(RaftKvProperties.PREFIX, RaftKvProperties.class);
+  }
+
+  @Test
+  void theVariablesOfKvcliGiveWayToTheCredentialsOfTheApplication() {
+    Map<String, String> kvcli = Map.of("RAFTKV_TOKEN", "t", "RAFTKV_API_KEY", "k");
+    for (Map<String, String> properties :
+        List.of(
+            Map.of("raftkv.token", "t", "raftkv.api-key", "own"),
+            Map.of("raftkv.token", "own", "raftkv.api-key", "k"),
+            Map.of("raftkv.token", "t", "raftkv.username", "u", "raftkv.password", "p"))) {
+      assertThrows(
+          IllegalArgumentException.class, () -> bound(properties).clientBuilder(Map.of()).build());
+      bound(properties).clientBuilder(kvcli).build().close();
+    }
+  }
+
+  @Test
+  void aCertificateMayLieInAJar() throws IOException {
+    Path jar = directory.resolve("app.jar");
+    try (var out = new JarOutputStream(Files.newOutputStream(jar))) {
+      out.putNextEntry(new JarEntry("packed.pem"));
+      out.write('x');
+    }
+    Thread thread = Thread.currentThread();
+    ClassLoader before = thread.getContextClassLoader();
+    try (var packed = new URLClassLoader(new URL[] {jar.toUri().toURL()}, before)) {
+      thread.setContextClassLoader(packed);
+      var tls = bound(Map.of("raftkv.tls.ca-cert", "classpath:packed.pem")).tls().options();
+      assertEquals("x", Files.readString(tls.orElseThrow().authorities().orElseThrow()));
+    } finally {
+      thread.setContextClassLoader(before);
+    }
   }
 }
