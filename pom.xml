@@ -20,6 +20,7 @@
     <module>application</module>
     <module>application/testkit</module>
     <module>application/time</module>
+    <module>application/formats</module>
     <module>bootstrap/trust</module>
     <module>adapters-grpc/protocol</module>
     <module>adapters-grpc</module>
@@ -140,6 +141,7 @@
     <selenium.version>4.54.0</selenium.version>
     <slf4j.version>2.0.18</slf4j.version>
     <smallrye.version>2.14.0</smallrye.version>
+    <java-diff-utils.version>4.18</java-diff-utils.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <!-- The oldest version that the starter supports. .ci/frameworks also tries the newest. -->
     <spring-boot.version>3.5.9</spring-boot.version>
@@ -163,6 +165,7 @@
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-storage</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-backup</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bolt</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-formats</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-time</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-trust</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-terminal</artifactId><version>${project.version}</version></dependency>
@@ -301,6 +304,7 @@
         </exclusions>
       </dependency>
       <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId><version>${aws.version}</version></dependency>
+      <dependency><groupId>io.github.java-diff-utils</groupId><artifactId>java-diff-utils</artifactId><version>${java-diff-utils.version}</version></dependency>
       <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>${snakeyaml.version}</version></dependency>
     </dependencies>
   </dependencyManagement>

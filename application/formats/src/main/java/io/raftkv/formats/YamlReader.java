@@ -1,0 +1,162 @@
+package io.raftkv.formats;
+
+import java.io.StringReader;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.error.Mark;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.events.CollectionEndEvent;
+import org.yaml.snakeyaml.events.CollectionStartEvent;
+import org.yaml.snakeyaml.events.Event;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
+import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.reader.ReaderException;
+
+/** Reads YAML from its nodes, so that no scalar becomes a number or a boolean. */
+final class YamlReader {
+  /** The memory of one of SnakeYAML's nodes, with its marks. */
+  private static final int NODE_BYTES = 250;
+
+  /** The bytes that count for following an alias. They bound the time for aliases of aliases. */
+  private static final int VISIT_BYTES = 16;
+
+  private final Entries entries;
+  private int parsedLine = 1;
+
+  YamlReader(Entries entries) {
+    this.entries = entries;
+  }
+
+  void read(String text) throws BadLine {
+    LoaderOptions options = new LoaderOptions(); // the bounds of this class replace its own
+    options.setCodePointLimit(Integer.MAX_VALUE);
+    options.setMaxAliasesForCollections(Integer.MAX_VALUE);
+    options.setNestingDepthLimit(Integer.MAX_VALUE);
+    Yaml yaml = new Yaml(options);
+    try {
+      measure(yaml.parse(new StringReader(text)));
+      readDocuments(yaml.composeAll(new StringReader(text)));
+    } catch (MarkedYAMLException e) {
+      Mark context = e.getContextMark();
+      String from = context == null ? "" : " " + e.getContext() + " from line " + line(context);
+      throw new BadLine(line(e.getProblemMark()), "not valid YAML: " + e.getProblem() + from);
+    } catch (ReaderException e) {
+      throw new BadLine(
+          FileText.lineAt(text, text.indexOf(e.getCodePoint())),
+          "YAML does not allow the character U+%04X".formatted(e.getCodePoint()));
+    } catch (YAMLException | IllegalArgumentException e) { // the latter for escapes such as \x
+      throw new BadLine(parsedLine, "not valid YAML, here or just below: " + e.getMessage());
+    }
+  }
+
+  /** Counts the memory and the depth of the nodes before any is built. */
+  private void measure(Iterable<Event> events) throws BadLine {
+    int depth = 0;
+    for (Event event : events) {
+      parsedLine = line(event.getStartMark());
+      entries.count(parsedLine, NODE_BYTES);
+      depth += event instanceof CollectionStartEvent ? 1 : 0;
+      depth -= event instanceof CollectionEndEvent ? 1 : 0;
+      checkDepth(parsedLine, depth);
+    }
+  }
+
+  private void readDocuments(Iterable<Node> documents) throws BadLine {
+    boolean isFirst = true;
+    for (Node document : documents) {
+      int line = line(document.getStartMark());
+      if (document.getTag().equals(Tag.NULL)) {
+        continue;
+      }
+      if (!isFirst) {
+        throw new BadLine(line, "a second document begins; import each from a file of its own");
+      }
+      if (!(document instanceof MappingNode)) {
+        throw new BadLine(line, "the document is not a mapping of names to values");
+      }
+      add(line, "", document, 0);
+      isFirst = false;
+    }
+  }
+
+  private void add(int line, String path, Node node, int depth) throws BadLine {
+    checkDepth(line, depth);
+    if (!node.getTag().startsWith(Tag.PREFIX)) {
+      throw new BadLine(line, "a value cannot keep the tag " + node.getTag() + "; quote it");
+    }
+    if (node instanceof MappingNode mapping) {
+      for (NodeTuple member : members(mapping, depth)) {
+        int at = line(member.getKeyNode().getStartMark());
+        add(at, entries.below(at, path, name(member)), member.getValueNode(), depth + 1);
+      }
+    } else if (node instanceof SequenceNode list) {
+      int index = 0;
+      for (Node element : list.getValue()) {
+        int at = line(element.getStartMark());
+        add(at, entries.below(at, path, String.valueOf(index++)), element, depth + 1);
+      }
+    } else if (node instanceof ScalarNode scalar && node.getTag().equals(Tag.BINARY)) {
+      byte[] value = Entries.base64(line, scalar.getValue().replaceAll("\\s", ""));
+      entries.add(line, Entries.utf8(line, path), value);
+    } else if (node instanceof ScalarNode scalar) {
+      entries.add(line, path, scalar.getValue());
+    }
+  }
+
+  /** Returns a mapping's own members, and those that it merges in by {@code <<}. */
+  private List<NodeTuple> members(MappingNode mapping, int depth) throws BadLine {
+    int line = line(mapping.getStartMark());
+    checkDepth(line, depth);
+    entries.count(line, VISIT_BYTES * (1L + mapping.getValue().size()));
+    List<NodeTuple> members = new ArrayList<>();
+    List<Node> merged = new ArrayList<>();
+    Set<String> names = new HashSet<>();
+    for (NodeTuple member : mapping.getValue()) {
+      Node value = member.getValueNode();
+      if (member.getKeyNode().getTag().equals(Tag.MERGE)) {
+        merged.addAll(value instanceof SequenceNode list ? list.getValue() : List.of(value));
+      } else {
+        names.add(name(member));
+        members.add(member);
+      }
+    }
+    for (Node source : merged) {
+      if (!(source instanceof MappingNode other)) {
+        throw new BadLine(line(source.getStartMark()), "<< can merge only mappings");
+      }
+      for (NodeTuple member : members(other, depth + 1)) {
+        if (names.add(name(member))) {
+          members.add(member);
+        }
+      }
+    }
+    return members;
+  }
+
+  private static String name(NodeTuple member) throws BadLine {
+    if (member.getKeyNode() instanceof ScalarNode name) {
+      return name.getValue();
+    }
+    throw new BadLine(
+        line(member.getKeyNode().getStartMark()), "a name is no text; quote a value such as {{x}}");
+  }
+
+  private static void checkDepth(int line, int depth) throws BadLine {
+    if (depth > Entries.DEPTH_MAX) {
+      throw new BadLine(line, "it is nested more than " + Entries.DEPTH_MAX + " levels deep");
+    }
+  }
+
+  private static int line(Mark mark) {
+    return mark.getLine() + 1;
+  }
+}

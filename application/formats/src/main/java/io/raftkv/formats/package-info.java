@@ -1,0 +1,3 @@
+/** Configuration files as people keep them, read into keys and values. */
+@org.jspecify.annotations.NullMarked
+package io.raftkv.formats;

@@ -1,0 +1,9 @@
+/** The readers of configuration files, for the imports of kvcli and the console. */
+@org.jspecify.annotations.NullMarked
+module io.raftkv.formats {
+  requires static transitive org.jspecify;
+  requires com.fasterxml.jackson.core;
+  requires org.yaml.snakeyaml;
+
+  exports io.raftkv.formats;
+}
