@@ -12,6 +12,7 @@
 
   <properties><!-- TLS computes long enough to benefit from the optimising compiler. --><tests.jit>${computing.jit}</tests.jit></properties>
   <dependencies>
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-formats</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-time</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-application</artifactId></dependency>
     <dependency><groupId>io.undertow</groupId><artifactId>undertow-core</artifactId></dependency>

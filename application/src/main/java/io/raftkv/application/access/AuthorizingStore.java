@@ -19,6 +19,7 @@ import io.raftkv.application.api.kv.Transaction;
 import io.raftkv.application.api.kv.TxnReply;
 import io.raftkv.domain.access.AccessPolicy;
 import io.raftkv.domain.access.Action;
+import io.raftkv.domain.access.Authors;
 import io.raftkv.domain.access.Decision;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.command.Command;
@@ -71,7 +72,10 @@ final class AuthorizingStore implements KeyValueStore {
     return switch (request) {
       case KvRequest.Get get -> denial(caller, Action.READ_KEYS, get.key());
       case KvRequest.History history -> denial(caller, Action.READ_KEYS, history.key());
-      case KvRequest.Scan _, KvRequest.ListChanges _, KvRequest.ListSizes _ ->
+      case KvRequest.Scan _,
+          KvRequest.ListChanges _,
+          KvRequest.ReadRevision _,
+          KvRequest.ListSizes _ ->
           roleDenial(Action.READ_KEYS);
       case KvRequest.Put put -> changeDenial(put.put().key(), put.put().precondition());
       case KvRequest.Delete delete -> changeDenial(delete.key(), delete.precondition());
@@ -99,6 +103,12 @@ final class AuthorizingStore implements KeyValueStore {
                   .thenApply(reply -> rechecked(history, history.key(), named(reply))));
       case KvRequest.Scan scan -> request.futureOf(scan, scanReadable(scan.query()));
       case KvRequest.ListChanges list -> request.futureOf(list, listReadable(list));
+      case KvRequest.ReadRevision read ->
+          request.futureOf(
+              read,
+              store
+                  .execute(read.withRanges(parts(caller.rights().readable(), read.ranges())))
+                  .thenCompose(reply -> rechecked(read, reply)));
       case KvRequest.ListSizes list ->
           request.futureOf(
               list,
@@ -255,11 +265,7 @@ final class AuthorizingStore implements KeyValueStore {
   private CompletableFuture<ChangesReply> listReadable(KvRequest.ListChanges list) {
     return store
         .execute(list.withRanges(parts(caller.rights().readable(), list.ranges())))
-        .thenApply(
-            reply ->
-                reply instanceof ChangesReply.Rows rows
-                    ? rows.map(row -> row.named(id -> access.visibleName(caller, id)))
-                    : reply)
+        .thenApply(reply -> reply instanceof ChangesReply.Rows rows ? named(rows) : reply)
         .thenCompose(reply -> rechecked(list, reply));
   }
 
@@ -269,9 +275,16 @@ final class AuthorizingStore implements KeyValueStore {
     return parts;
   }
 
+  private ChangesReply named(ChangesReply.Rows rows) {
+    Authors authors = access.authors();
+    return rows.map(
+        row -> row.named(id -> access.visibleName(caller, authors.user(id)), authors::apiKey));
+  }
+
   private HistoryReply named(HistoryReply reply) {
+    Authors authors = access.authors();
     return reply instanceof HistoryReply.Events events
-        ? events.named(id -> access.visibleName(caller, id))
+        ? events.named(id -> access.visibleName(caller, authors.user(id)), authors::apiKey)
         : reply;
   }
 

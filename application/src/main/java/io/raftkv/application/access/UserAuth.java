@@ -28,6 +28,7 @@ import io.raftkv.domain.access.AccessPolicy;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.ApiKey;
 import io.raftkv.domain.access.AuthState;
+import io.raftkv.domain.access.Authors;
 import io.raftkv.domain.access.Credential;
 import io.raftkv.domain.access.Decision;
 import io.raftkv.domain.access.Denial;
@@ -390,13 +391,15 @@ public final class UserAuth implements AccessControl {
   }
 
   /** Returns a user's name; null if the user is deleted, or outside the caller's root. */
-  @Nullable String visibleName(Caller caller, UUID id) {
-    AuthState state = authState.get();
-    User user = state.user(id);
+  @Nullable String visibleName(Caller caller, @Nullable User user) {
     Key own = caller.root();
-    Key root = state.rootOf(id);
+    Key root = user == null ? null : user.scope().root();
     boolean isVisible = own == null || (root != null && root.startsWith(own.toByteArray()));
     return user != null && isVisible ? user.name() : null;
+  }
+
+  Authors authors() {
+    return new Authors(authState.get());
   }
 
   /** Returns the authorizing store, whose keys still include the caller's root prefix. */

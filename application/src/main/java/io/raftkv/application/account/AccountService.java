@@ -262,13 +262,19 @@ public final class AccountService implements Accounts {
         now -> {
           List<ApiKey> shown = new ArrayList<>();
           for (ApiKey key : authStore.now().keys()) {
-            if (AccessPolicy.decideShow(caller.principal().userId(), now.rights(), key)
-                instanceof Decision.Allowed) {
+            if (decideShow((Caller.Known) now, key) instanceof Decision.Allowed) {
               shown.add(used(key));
             }
           }
           return new AccountReply.Done<>(List.copyOf(shown));
         });
+  }
+
+  private Decision decideShow(Caller.Known caller, ApiKey key) {
+    Decision byOwner = AccessPolicy.decideShow(caller.principal().userId(), caller.rights(), key);
+    return byOwner instanceof Decision.Allowed
+        ? AccessPolicy.decideSibling(caller.principal(), key.id(), authStore.now())
+        : byOwner;
   }
 
   private ApiKey used(ApiKey key) {
@@ -284,8 +290,7 @@ public final class AccountService implements Accounts {
           if (key == null) {
             return new AccountReply.Refused<>(AccessRefusal.NO_SUCH_KEY);
           }
-          return AccessPolicy.decideShow(caller.principal().userId(), now.rights(), key)
-                  instanceof Decision.Denied(Denial why)
+          return decideShow((Caller.Known) now, key) instanceof Decision.Denied(Denial why)
               ? new AccountReply.Denied<>(why)
               : new AccountReply.Done<>(used(key));
         });

@@ -19,6 +19,7 @@ import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.access.Decision;
 import io.raftkv.domain.access.Denial;
+import io.raftkv.domain.access.Principal;
 import io.raftkv.domain.access.User;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
@@ -213,8 +214,7 @@ public final class AuthStore {
       AccessChange change,
       Function<AuthState, @Nullable T> result) {
     if (caller instanceof Caller.Known known
-        && AccessPolicy.decide(known.principal(), change, now())
-            instanceof Decision.Denied(Denial why)) {
+        && decide(known.principal(), change) instanceof Decision.Denied(Denial why)) {
       audit.denied(caller, action, object, why);
       return CompletableFuture.completedFuture(new AccountReply.Denied<>(why));
     }
@@ -228,6 +228,13 @@ public final class AuthStore {
             caller.origin().trace())
         .thenCompose(
             reply -> changed(caller, action, object, reply, onlyAdds(change), result, before));
+  }
+
+  private Decision decide(Principal caller, AccessChange change) {
+    Decision byPolicy = AccessPolicy.decide(caller, change, now());
+    return byPolicy instanceof Decision.Allowed && change instanceof AccessChange.DeleteKey(UUID id)
+        ? AccessPolicy.decideSibling(caller, id, now())
+        : byPolicy;
   }
 
   /** Returns whether the change takes no right away, so that a shard may learn of it later. */

@@ -89,6 +89,10 @@ final class Demand {
         list.ranges().forEach(range -> add(range, 0));
         scannedKeys = fairness.options.fewKeys() + 1L; // it may read much of the history
       }
+      case KvRequest.ReadRevision read -> {
+        read.ranges().forEach(range -> add(range, 0));
+        scannedKeys = fairness.options.fewKeys() + 1L;
+      }
       case KvRequest.ListSizes list -> {
         list.ranges().forEach(range -> add(range, 0));
         scannedKeys = list.limit();

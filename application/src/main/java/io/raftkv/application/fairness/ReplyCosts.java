@@ -8,6 +8,7 @@ import io.raftkv.application.api.kv.PageQuery;
 import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.application.api.kv.RangeDeletionReply;
 import io.raftkv.application.api.kv.ReadReply;
+import io.raftkv.application.api.kv.RevisionReply;
 import io.raftkv.application.api.kv.SizesReply;
 import io.raftkv.application.api.kv.TxnReply;
 import io.raftkv.application.load.Cost;
@@ -36,6 +37,7 @@ final class ReplyCosts {
               page.rows().stream()
                   .mapToLong(row -> (long) row.written() + row.deleted() + row.expired())
                   .sum());
+      case RevisionReply.Part part -> of(part.before(), true).plus(of(part.after(), true));
       case SizesReply page -> Cost.of(0, page.sizes().size());
       default -> Cost.NONE;
     };

@@ -16,6 +16,7 @@ import io.raftkv.application.port.Environment;
 import io.raftkv.application.port.GrowthObserver;
 import io.raftkv.application.port.PointReadCache;
 import io.raftkv.application.port.log.LeaderTerm;
+import io.raftkv.application.port.log.LeaseRenewer;
 import io.raftkv.application.port.log.LogStart;
 import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.application.port.log.Replication;
@@ -40,6 +41,7 @@ import io.raftkv.domain.snapshot.StateImage;
 import io.raftkv.domain.state.GroupChangeLog;
 import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
@@ -67,6 +69,7 @@ public final class Group {
   private final RecentBarrier recentBarrier;
   private final ReplicatedStore store;
   private final LeaseExpirer leaseExpirer;
+  private final LeaseRenewer leaseRenewer;
   private final TtlSweeper ttlSweeper;
   private final HistoryCompactor historyCompactor;
   private final Snapshots snapshots;
@@ -128,6 +131,7 @@ public final class Group {
     leaseExpirer =
         new LeaseExpirer(stateMachine, this.replication.leaderTerm(), commit::submit, nanoTime);
     publisher.onLeases(leaseExpirer);
+    leaseRenewer = this.replication.leaseRenewer(leaseExpirer);
     store =
         new ReplicatedStore(
             commit,
@@ -136,7 +140,7 @@ public final class Group {
             cache,
             environment,
             options.quotaBytes(),
-            this.replication.leaseRenewer(leaseExpirer),
+            leaseRenewer,
             options.values());
     store.limitHeap(options.heapQuotaBytes());
     BooleanSupplier leads =
@@ -221,6 +225,14 @@ public final class Group {
     if (isFirst) {
       clock.startAfter(this::logMillis);
     }
+  }
+
+  /**
+   * Lets keys and leases end at once when a test's clock jumps. Call this before {@link #start}.
+   */
+  public void follow(InstantSource clock) {
+    leaseExpirer.follow(clock, ttlSweeper::propose);
+    store.beforeRequests(new ClockJumps(clock, leaseRenewer));
   }
 
   private void noteTime() {

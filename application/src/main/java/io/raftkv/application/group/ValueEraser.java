@@ -7,6 +7,7 @@ import io.raftkv.application.port.log.ValueLog;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.hash.StateDigest;
+import io.raftkv.domain.history.EarlyEnd;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
@@ -59,6 +60,11 @@ public final class ValueEraser {
    */
   public boolean isDiskLow() {
     return values.isDiskLow();
+  }
+
+  /** Works as {@link ValueLog#diskShortage}. Any thread may call this. */
+  public long diskShortage() {
+    return values.diskShortage();
   }
 
   /**
@@ -116,13 +122,13 @@ public final class ValueEraser {
   }
 
   /**
-   * Frees the room of compacted values, until the disk is no longer low. Returns false if it must
-   * be tried again.
+   * Frees the room of compacted values, until the disk has enough. Returns false if it must be
+   * tried again.
    */
   public boolean freeRoom() throws IOException, InterruptedException {
-    group.historyCompactor().dropCompacted(Long.MAX_VALUE);
+    group.historyCompactor().dropCompacted(Long.MAX_VALUE, EarlyEnd.DISK);
     boolean isDropped = group.dropCompacted();
-    return rewriteFiles(values::isDiskLow) && group.replaceSnapshots() && isDropped;
+    return rewriteFiles(() -> diskShortage() > 0) && group.replaceSnapshots() && isDropped;
   }
 
   private boolean rewriteFiles(BooleanSupplier isWanted) throws IOException, InterruptedException {
@@ -143,7 +149,7 @@ public final class ValueEraser {
         if (left > 0) {
           group.environment().scheduler().sleep(PAUSE);
           if (values.isDiskLow()) { // a client may have compacted more meanwhile
-            group.historyCompactor().dropCompacted(Long.MAX_VALUE);
+            group.historyCompactor().dropCompacted(Long.MAX_VALUE, EarlyEnd.DISK);
           }
           var _ = group.dropCompacted();
         }

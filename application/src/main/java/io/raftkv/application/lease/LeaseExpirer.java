@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,6 +85,8 @@ public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
   private long tickNanos; // the time of the system at the last tick
   private boolean confirming;
   private boolean ending; // whether a proposal is under way
+  private CompletableFuture<Boolean> lastEnding = CompletableFuture.completedFuture(false);
+  private volatile @Nullable Supplier<CompletableFuture<?>> expireKeys; // only with a test's clock
 
   /**
    * The end of a lease. A renewal leaves {@code checkNanos} as it is. The timer moves within the
@@ -140,8 +143,12 @@ public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
   /**
    * Measures leases by a test's clock, whose jumps forward count in full. That gives up the
    * protection against suspended and isolated leaders. Call this before the first tick.
+   *
+   * @param expireKeys removes the keys that are due. Each request waits for that, and for the ends
+   *     of all overdue leases
    */
-  public synchronized void follow(InstantSource clock) {
+  public synchronized void follow(InstantSource clock, Supplier<CompletableFuture<?>> expireKeys) {
+    this.expireKeys = expireKeys;
     nanoTime =
         new LongSupplier() {
           private long lastMillis = clock.millis();
@@ -262,12 +269,15 @@ public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
   /** Proposes the end of some leases, and then of more, as long as there are any. */
   private void endOverdue(long began) {
     List<Timer> overdue;
+    CompletableFuture<Boolean> done;
     synchronized (this) {
       overdue = term == began && !ending ? takeOverdue() : List.of();
       if (overdue.isEmpty()) {
         return;
       }
       ending = true;
+      done = new CompletableFuture<>();
+      lastEnding = done;
     }
     List<Command.OverdueLease> leases =
         overdue.stream()
@@ -286,17 +296,15 @@ public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
                     expired.add(ended.leases());
                   }
                   synchronized (this) {
-                    if (term != began) {
-                      return;
-                    }
-                    ending = false;
-                    if (!applied) {
+                    ending &= term != began;
+                    if (term == began && !applied) {
                       overdue.forEach(timer -> keep(timer, reply instanceof WriteReply.Refused));
                     }
                   }
                   if (applied) {
                     endOverdue(began);
                   }
+                  done.complete(applied);
                 });
   }
 
@@ -341,6 +349,35 @@ public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
   /** Responds as the leader. */
   @Override
   public CompletableFuture<Response> send(Request request) {
+    Supplier<CompletableFuture<?>> keys = expireKeys;
+    return keys == null
+        ? respond(request)
+        : endAllOverdue().thenCompose(_ -> keys.get()).thenCompose(_ -> respond(request));
+  }
+
+  /** Counts the time up to now, and completes when no further lease can be ended. */
+  @SuppressWarnings("ReferenceEquality") // whether another ending has begun
+  private CompletableFuture<Boolean> endAllOverdue() {
+    long current = machine.role().refusesWrites() ? LeaderTerm.NONE : leader.current();
+    CompletableFuture<Boolean> earlier;
+    synchronized (this) {
+      if (!enter(current)) {
+        return CompletableFuture.completedFuture(false);
+      }
+      count();
+      earlier = ending ? null : lastEnding;
+    }
+    endOverdue(current);
+    CompletableFuture<Boolean> latest;
+    synchronized (this) {
+      latest = lastEnding;
+    }
+    return latest == earlier
+        ? CompletableFuture.completedFuture(false)
+        : latest.thenCompose(isApplied -> isApplied ? endAllOverdue() : latest);
+  }
+
+  private CompletableFuture<Response> respond(Request request) {
     long current = leader.current();
     Response response;
     synchronized (this) {

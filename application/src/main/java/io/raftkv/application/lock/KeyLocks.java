@@ -61,30 +61,39 @@ public final class KeyLocks implements Locks {
   public CompletableFuture<LockReply<Boolean>> release(Key name, long lease, long token) {
     Key key = LockQueueReader.key(name, lease);
     if (token != ANY_TOKEN) {
-      return remove(key, token);
+      return remove(key, lease, token);
     }
     return store
         .get(key, ReadConsistency.LINEARIZABLE)
         .thenCompose(
             reply ->
                 switch (reply) {
-                  case ReadReply.Found found -> remove(key, found.versioned().createRevision());
+                  case ReadReply.Found found ->
+                      remove(key, lease, found.versioned().createRevision());
                   case ReadReply.NotFound _ ->
                       CompletableFuture.completedFuture(new LockReply.Done<>(false));
                   case ReadFailure why -> CompletableFuture.completedFuture(failed(why));
                 });
   }
 
-  private CompletableFuture<LockReply<Boolean>> remove(Key key, long token) {
+  private CompletableFuture<LockReply<Boolean>> remove(Key key, long lease, long token) {
     Operation delete = new Operation.Write(new Write.Delete(KeyRange.of(key)));
     return store
-        .txn(new OrderedTransaction(List.of(is(key, token)), List.of(delete), List.of()), null)
+        .txn(
+            new OrderedTransaction(
+                List.of(is(key, token), hasLease(key, lease)), List.of(delete), List.of()),
+            null)
         .thenApply(reply -> done(reply, _ -> true, () -> new LockReply.Done<>(false)));
   }
 
   /** Returns the condition that the contender with this key and token is still there. */
   static Condition is(Key key, long token) {
     return new Condition(KeyRange.of(key), Relation.EQUAL, new Operand.CreateRevision(token));
+  }
+
+  /** Returns the condition that the key is a contender, and no ordinary key of the same form. */
+  static Condition hasLease(Key key, long lease) {
+    return new Condition(KeyRange.of(key), Relation.EQUAL, new Operand.Lease(lease));
   }
 
   /** Returns the reply to a transaction that reads nothing. */

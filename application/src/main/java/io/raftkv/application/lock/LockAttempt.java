@@ -113,30 +113,31 @@ final class LockAttempt extends LockQueueWaiter<Acquired> {
   private void join() {
     Key key = key();
     KeyRange itself = KeyRange.of(key);
+    Command.Put put =
+        new Command.Put(key, request.value(), Command.NO_DEADLINE, Precondition.NONE, lease);
+    Write rewrite =
+        new Write.Rewrite(key, request.value(), new Lifetime(Command.NO_DEADLINE, lease));
+    OrderedTransaction rejoin =
+        new OrderedTransaction(
+            List.of(KeyLocks.hasLease(key, lease)),
+            List.of(new Operation.Write(rewrite)),
+            List.of());
     await(
         store.txn(
             new OrderedTransaction(
-                List.of(new Condition(itself, Relation.EQUAL, new Operand.CreateRevision(0))),
-                List.of(
-                    new Operation.Write(
-                        new Write.Put(
-                            new Command.Put(
-                                key,
-                                request.value(),
-                                Command.NO_DEADLINE,
-                                Precondition.NONE,
-                                lease)))),
-                List.of(
-                    new Operation.Read(itself, false, 1, false),
-                    new Operation.Write(
-                        new Write.Rewrite(
-                            key, request.value(), new Lifetime(Command.NO_DEADLINE, lease))))),
+                List.of(KeyLocks.is(key, 0)),
+                List.of(new Operation.Write(new Write.Put(put))),
+                List.of(new Operation.Read(itself, false, 1, false), new Operation.Nested(rejoin))),
             null),
         this::joined);
   }
 
   private void joined(OrderedTxnReply reply) {
     switch (reply) {
+      case OrderedTxnReply.Done done
+          when done.chosen().results().getLast() instanceof Result.Nested(var rejoin)
+              && !rejoin.succeeded() ->
+          fail(LockReply.keyInUse());
       case OrderedTxnReply.Done(long revision, OrderedTxnReply.Chosen chosen) -> {
         written = revision;
         token =

@@ -28,20 +28,19 @@ final class LockQueueReader {
   /** The most keys that one thread visits without a break for other work. */
   private static final int PAGE_KEYS = 1_000;
 
-  /** The most digits of a lease's id. */
-  private static final int DIGITS_MAX = 16;
-
   private static final Comparator<Contender> ORDER =
       Comparator.comparingLong(Contender::token).thenComparing(Contender::key);
 
   private final KeyValueStore store;
   private final Scheduler scheduler;
+  private final Key name;
   private final byte[] prefix;
   private final List<KeyRange> ranges;
 
   LockQueueReader(KeyValueStore store, Key name, Scheduler scheduler) {
     this.scheduler = scheduler;
     this.store = store;
+    this.name = name;
     this.prefix = prefix(name);
     // The keys of other names, and of data below this name, are left out where that is cheap.
     this.ranges = List.of(between('-', '-'), between('1', '9'), between('a', 'f'));
@@ -148,46 +147,15 @@ final class LockQueueReader {
   }
 
   private void addContender(KeyEntry entry, List<Contender> found) {
-    long lease = contendingLease(entry);
-    if (lease != Command.NO_LEASE) {
+    if (name.equals(nameOf(entry))) {
       VersionedValue versioned = entry.versioned();
       found.add(
           new Contender(
               entry.key(),
-              lease,
+              versioned.lease(),
               versioned.createRevision(),
               versioned.modRevision(),
               versioned.value()));
     }
-  }
-
-  /**
-   * Returns the lease with which the key contends, or 0. A key such as {@code NAME/-1} must be
-   * attached to its lease, because earlier versions take it for ordinary data.
-   */
-  private long contendingLease(KeyEntry entry) {
-    long attached = entry.versioned().lease();
-    return attached < 0
-            && Arrays.equals(entry.key().toByteArray(), joined(prefix, Long.toString(attached, 16)))
-        ? attached
-        : Math.max(0, lease(entry.key()));
-  }
-
-  /** Returns the lease in the name of a contender's key, or 0 if the key has another form. */
-  private long lease(Key key) {
-    byte[] bytes = key.toByteArray();
-    int digits = bytes.length - prefix.length;
-    if (digits < 1 || digits > DIGITS_MAX || bytes[prefix.length] == '0') {
-      return 0;
-    }
-    long lease = 0;
-    for (int i = prefix.length; i < bytes.length; i++) {
-      int digit = bytes[i] >= 'a' ? bytes[i] - 'a' + 10 : bytes[i] - '0';
-      if (digit < 0 || digit > 15 || (bytes[i] < 'a' && digit > 9)) {
-        return 0;
-      }
-      lease = lease << 4 | digit;
-    }
-    return lease;
   }
 }

@@ -12,6 +12,7 @@ import io.raftkv.application.api.kv.OrderedTxnReply;
 import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.application.api.kv.RangeDeletionReply;
 import io.raftkv.application.api.kv.ReadFailure;
+import io.raftkv.application.api.kv.RevisionReply;
 import io.raftkv.application.api.kv.Transaction;
 import io.raftkv.application.api.kv.TxnReply;
 import io.raftkv.domain.command.Command;
@@ -85,6 +86,7 @@ final class NamespacedStore implements KeyValueStore {
           CompletableFuture.completedFuture(request.refused(Refusal.TOO_LARGE));
       case KvRequest.Scan scan -> request.futureOf(scan, forward(scan));
       case KvRequest.ListChanges list -> request.futureOf(list, forward(list));
+      case KvRequest.ReadRevision read -> request.futureOf(read, forward(read));
       case KvRequest.ListSizes list ->
           request.futureOf(
               list,
@@ -141,6 +143,17 @@ final class NamespacedStore implements KeyValueStore {
             reply ->
                 reply instanceof ChangesReply.Rows rows
                     ? rows.map(row -> row.withKey(namespace.toCaller(row.key())))
+                    : reply);
+  }
+
+  private CompletableFuture<RevisionReply> forward(KvRequest.ReadRevision read) {
+    return store
+        .execute(read.withRanges(namespace.toStore(read.ranges())))
+        .thenApply(
+            reply ->
+                reply instanceof RevisionReply.Part(var before, var after, long next)
+                    ? new RevisionReply.Part(
+                        namespace.toCaller(before), namespace.toCaller(after), next)
                     : reply);
   }
 

@@ -4,6 +4,7 @@ import io.raftkv.application.group.Group;
 import io.raftkv.application.group.ValueEraser.Result;
 import io.raftkv.application.port.ServerLog;
 import io.raftkv.domain.history.DamagedHistoryException;
+import io.raftkv.domain.history.EarlyEnd;
 import io.raftkv.domain.history.HistoryReader;
 import io.raftkv.domain.history.HistoryRecord;
 import io.raftkv.domain.state.StateMachine;
@@ -70,12 +71,13 @@ public final class ErasureSchedule {
    * Reads the state of earlier runs, and returns the tasks that erase values and free their room.
    */
   List<PeriodicTask> tasks(BooleanSupplier isReady) {
-    progress.load(clock.instant());
+    progress.load(clock.instant(), interval.isPositive());
     DiskReclaimer reclaimer = new DiskReclaimer(groups, nanoTime, log);
+    boolean hasFiles = groups.get().getFirst().stateMachine().storesValues();
     return List.of(
         // Another thread saves requests, since an erasure may keep its own busy for hours.
         new PeriodicTask(REQUESTS, TaskThread.DATA_DISK, progress::saveRequest),
-        new PeriodicTask(PERIOD, TaskThread.ERASURE, reclaimer::tick),
+        new PeriodicTask(PERIOD, TaskThread.ERASURE, hasFiles ? reclaimer::tick : () -> {}),
         new PeriodicTask(
             PERIOD,
             TaskThread.ERASURE,
@@ -170,7 +172,11 @@ public final class ErasureSchedule {
       return Result.FAILED;
     }
     // Clients may compact every few minutes, which must not end the undo at each periodic erasure.
-    group.historyCompactor().dropCompacted(clock.millis() - interval.toMillis());
+    group
+        .historyCompactor()
+        .dropCompacted(
+            clock.millis() - interval.toMillis(),
+            request == 0 ? EarlyEnd.PERIODIC_ERASURE : EarlyEnd.REQUEST);
     // A request skips no group: a write whose condition has failed leaves its value in the log.
     return request == 0 ? group.eraser().eraseIfChanged() : group.eraser().erase();
   }
@@ -219,7 +225,8 @@ public final class ErasureSchedule {
   }
 
   private void end(Instant since) {
-    boolean isComplete = !finished.containsValue(Result.FILES_LEFT);
+    List<String> copies = progress.filesSetAside();
+    boolean isComplete = !finished.containsValue(Result.FILES_LEFT) && copies.isEmpty();
     began = null;
     progress.end(since, request, isComplete);
     if (isComplete) {
@@ -230,6 +237,12 @@ public final class ErasureSchedule {
               + " before "
               + since
               + " are erased");
+    } else if (!copies.isEmpty()) {
+      log.warn(
+          getClass(),
+          "the erasure is not complete, because it leaves files that were set aside: "
+              + String.join(", ", copies)
+              + "; delete them, and call POST /admin/erase");
     } else {
       log.warn(
           getClass(),

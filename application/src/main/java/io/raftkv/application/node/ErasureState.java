@@ -28,13 +28,18 @@ public final class ErasureState {
   private long requested;
   private long served;
 
-  /** The file of the state. Both methods wait for the disk. */
+  /** The file of the state. The methods wait for the disk. */
   public interface Storage {
     /** Returns the text; null if the file does not exist. */
     @Nullable String read() throws IOException;
 
     /** Replaces the text, and syncs it. */
     void write(String text) throws IOException;
+
+    /** Returns the paths of the node's files that have old values, and that no erasure rewrites. */
+    default List<String> filesSetAside() throws IOException {
+      return List.of();
+    }
   }
 
   public ErasureState(Storage file, ServerLog log) {
@@ -43,12 +48,19 @@ public final class ErasureState {
   }
 
   /** Reads the file, or creates it with a first interval that begins now. Blocks. */
-  public synchronized void load(Instant now) {
+  public void load(Instant now) {
+    load(now, true);
+  }
+
+  /** Works as the method above. Without intervals, only a request creates the file. */
+  synchronized void load(Instant now, boolean hasIntervals) {
     last = now;
     try {
       String text = file.read();
       if (text == null) {
-        write();
+        if (hasIntervals) {
+          write();
+        }
         return;
       }
       List<String> lines = List.of(text.strip().split("\n", -1));
@@ -57,6 +69,15 @@ public final class ErasureState {
       requested = lines.contains(PENDING) ? 1 : 0;
     } catch (IOException | DateTimeParseException torn) {
       requested = 1; // the lost write may have been that of a request
+    }
+  }
+
+  /** Works as {@link Storage#filesSetAside}. A folder that cannot be listed counts as one. */
+  List<String> filesSetAside() {
+    try {
+      return file.filesSetAside();
+    } catch (IOException e) {
+      return List.of("those in a folder that cannot be listed (" + e.getMessage() + ")");
     }
   }
 

@@ -6,6 +6,8 @@ import io.raftkv.application.lease.LeaseExpirer;
 import io.raftkv.application.port.ServerLog;
 import io.raftkv.application.shard.host.ReplicaHost;
 import io.raftkv.application.store.HistoryCompactor;
+import io.raftkv.domain.history.ChangeHistory;
+import io.raftkv.domain.history.EarlyEnd;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -50,8 +52,7 @@ public final class GroupMaintenance {
         new PeriodicTask(CATCH_UP, reads::tick), // even if no client reads
         new PeriodicTask(LeaseExpirer.PERIOD, host.first().leaseExpirer()::tick),
         forEachGroup(EXPIRY, this::sweep),
-        new PeriodicTask(
-            HistoryCompactor.PERIOD, TaskThread.DATA_DISK, () -> host.all().forEach(this::compact)),
+        new PeriodicTask(HistoryCompactor.PERIOD, TaskThread.DATA_DISK, this::compactAll),
         forEachGroup(OVERDUE, group -> group.commit().abandonOverdue()));
   }
 
@@ -64,7 +65,39 @@ public final class GroupMaintenance {
         group.ttlSweeper().sweep(), log, getClass(), "expired keys could not be removed; retrying");
   }
 
+  private void compactAll() {
+    host.trimBlocks();
+    host.all().forEach(this::compact);
+  }
+
+  private void logEarlyEnd(ChangeHistory history) {
+    EarlyEnd why = history.pollEarlyEnd();
+    if (why != null) {
+      String line = "the history before revision " + history.readFloor() + " has ended early: ";
+      if (why == EarlyEnd.COMPACTION) {
+        log.info(getClass(), line + reason(why));
+      } else {
+        log.warn(getClass(), line + reason(why));
+      }
+    }
+  }
+
+  private static String reason(EarlyEnd why) {
+    return switch (why) {
+      case REQUEST ->
+          "POST /admin/compact, POST /admin/erase or a defragmentation asked for that, in this"
+              + " cluster or at its primary";
+      case COMPACTION -> "it was compacted, and this node keeps it in the heap";
+      case PERIODIC_ERASURE -> "clients had compacted it more than storage.erase_interval ago";
+      case DISK -> "the disk is short of room";
+      case REVISION_JUMP ->
+          "the revisions have jumped, after a restore, a forced promotion, a standby's new copy, a"
+              + " split or merge at its primary, or POST /admin/revision";
+    };
+  }
+
   private void compact(Group group) {
+    logEarlyEnd(group.stateMachine().history());
     group.trimHistory();
     group.measureHistory();
     HistoryCompactor compactor = group.historyCompactor();
@@ -88,8 +121,8 @@ public final class GroupMaintenance {
     }
     String heap = "storage.history_bytes, with a heap of eight times as much";
     return group.stateMachine().history().hasBlocks()
-        ? "raise storage.disk_quota_bytes, since the history gets half as much disk; if that"
-            + " does not help, raise "
+        ? "raise storage.disk_quota_bytes, since the history gets half as much disk and what the keys"
+            + " leave; if that does not help, raise "
             + heap
         : "raise " + heap + ", or put the history on disk with storage.disk_quota_bytes";
   }

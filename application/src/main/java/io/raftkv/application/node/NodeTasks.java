@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  *
  * @param siteCheck empty if the node knows no other site
  * @param shards empty if the node has no peers
- * @param erasures empty if the node keeps all values in the heap
+ * @param erasures empty if the node erases nothing
  */
 public record NodeTasks(
     ReplicaHost host,

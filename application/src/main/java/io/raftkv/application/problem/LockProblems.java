@@ -35,6 +35,11 @@ public final class LockProblems {
               "a border between shards divides the keys below this name; choose a name that is"
                   + " no prefix of other keys, or merge these shards");
       case LockReply.Unwatched<?> unwatched -> Problems.of(unwatched.why());
+      case LockReply.Failed<?> failed when failed.equals(LockReply.keyInUse()) ->
+          new Problem(
+              Kind.CONFLICT,
+              "key_exists",
+              "an ordinary key has the name that this lease needs below the lock; use another lease");
       case LockReply.Failed<?> failed -> Problems.of(failed.why());
     };
   }

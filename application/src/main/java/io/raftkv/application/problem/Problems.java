@@ -387,7 +387,8 @@ public final class Problems {
       case Outcome.TooManyClients _ ->
           unavailable(
               "too_many_clients",
-              "no more clients can be remembered now; retry later, or without Idempotency-Key");
+              "no more clients can be remembered now; retry later, or without Idempotency-Key;"
+                  + " each UUID counts as a client, so use client/sequence for many writes");
       case Outcome.LeaseNotFound _ -> leaseNotFound();
       case Outcome.LeaseExists _ ->
           new Problem(

@@ -8,10 +8,13 @@ import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.Leases;
 import io.raftkv.application.api.kv.PageQuery;
 import io.raftkv.application.api.kv.PageReply;
+import io.raftkv.application.api.kv.ReadFailure;
+import io.raftkv.application.api.kv.RevisionReply;
 import io.raftkv.application.lease.LifetimeMapping;
 import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.application.shard.routing.ReadRouter;
 import io.raftkv.application.shard.routing.RetryBudget;
+import io.raftkv.application.shard.routing.ShardLocator;
 import io.raftkv.application.shard.routing.ShardSpan;
 import io.raftkv.application.shard.rpc.RequestContext;
 import io.raftkv.application.shard.txn.TransactionCounts;
@@ -23,6 +26,7 @@ import io.raftkv.domain.standby.StandbyState;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
 /**
  * The store over several groups, for one caller. A request about keys of one shard is done as in a
@@ -71,6 +75,7 @@ final class ShardedStore implements KeyValueStore {
           request.futureOf(delete, new MultiShardDelete(router, delete).run());
       case KvRequest.ListChanges list ->
           request.futureOf(list, new MultiShardChanges(groups, context, list).run());
+      case KvRequest.ReadRevision read -> request.futureOf(read, readRevision(read));
       case KvRequest.ListSizes list ->
           request.futureOf(list, new MultiShardSizes(groups, context, list).run());
       case KvRequest.Compact compact ->
@@ -94,6 +99,20 @@ final class ShardedStore implements KeyValueStore {
     return new RetryBudget(groups)
         .repeatWhileMoved(
             read, () -> how.apply(PastRouter.of(groups, context, groups.map().shardOf(key)), read));
+  }
+
+  /** The first group goes first: this node then knows all earlier shards and revocations. */
+  private CompletableFuture<RevisionReply> readRevision(KvRequest.ReadRevision read) {
+    Supplier<CompletableFuture<RevisionReply>> ofGroup =
+        () ->
+            read.group() != 0 && groups.map().find(read.group()) == null
+                ? CompletableFuture.completedFuture(new ReadFailure.NotYet(0))
+                : ShardLocator.byId(read.group(), groups)
+                    .read(context, read)
+                    .thenApply(result -> result.reply());
+    return new RetryBudget(groups)
+        .repeatWhileMoved(
+            read, () -> groups.first().readGate().whenCurrent(ofGroup, read::refused));
   }
 
   /** Reads the page, and begins anew if the shards change meanwhile. */

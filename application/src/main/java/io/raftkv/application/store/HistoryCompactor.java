@@ -7,6 +7,7 @@ import io.raftkv.domain.access.Credential;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.history.ChangeHistory;
 import io.raftkv.domain.history.DamagedHistoryException;
+import io.raftkv.domain.history.EarlyEnd;
 import io.raftkv.domain.state.StateMachine;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -104,7 +105,7 @@ public final class HistoryCompactor {
     long slack = Math.min(retention.toMillis() / SLACK_SHARE, SLACK_MILLIS_MAX);
     long marked = updateMarks(new Mark(now, published), slack, horizon);
     noteEvictions();
-    dropCompacted(horizon);
+    state.history().dropBefore(compactedBefore(horizon));
     if (underWay.isDone() && decides()) {
       ChangeHistory history = state.history();
       long due =
@@ -124,12 +125,15 @@ public final class HistoryCompactor {
    * Drops the history that is both compacted and older than a time, on this replica. Any thread may
    * call this.
    */
-  public void dropCompacted(long horizonMillis) {
-    ChangeHistory history = state.history();
+  public void dropCompacted(long horizonMillis, EarlyEnd why) {
+    state.history().dropBefore(compactedBefore(horizonMillis), why);
+  }
+
+  private long compactedBefore(long horizonMillis) {
     long compacted = state.compacted();
-    if (history.readFloor() < compacted) {
-      history.dropBefore(Math.min(compacted, revisionAt(horizonMillis)));
-    }
+    return state.history().readFloor() < compacted
+        ? Math.min(compacted, revisionAt(horizonMillis))
+        : 0;
   }
 
   private long revisionAt(long millis) {

@@ -123,7 +123,7 @@ record PastReads(
             Math.min(last, request.atMillis() == 0 ? named : past.revisionAt(request.atMillis()));
     return switch (request) {
       case KvRequest.History history -> request.replyOf(history, HistoryScan.run(this, history));
-      case KvRequest.ListChanges _, KvRequest.ListSizes _ ->
+      case KvRequest.ListChanges _, KvRequest.ReadRevision _, KvRequest.ListSizes _ ->
           request.failed(MOVED); // each group lists only its own
       case KvRequest.Get get -> {
         long revision = own.applyAsLong(get.revision());

@@ -142,6 +142,7 @@ final class Quota {
     Key root = sender == null ? null : state.authState().rootOf(sender.actor().userId());
     long most = Math.min(bytes, heapBytes) / 2;
     return state.requestBytes() <= most
+        && (!id.isSingleUse() || state.leavesHalfOfRequests(DedupRules.clientOf(sender, id)))
         && (root == null
             || isAlone(root)
             || state.leavesRoomForRequests(root, DedupRules.clientOf(sender, id), most));

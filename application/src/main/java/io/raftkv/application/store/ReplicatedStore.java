@@ -20,6 +20,7 @@ import io.raftkv.application.api.kv.RangeDeletionReply;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.application.api.kv.ReadReply;
+import io.raftkv.application.api.kv.RevisionReply;
 import io.raftkv.application.api.kv.SizesReply;
 import io.raftkv.application.lease.LeaseRenewalBatcher;
 import io.raftkv.application.load.RequestTimer;
@@ -91,6 +92,7 @@ public final class ReplicatedStore implements KeyValueStore {
   private volatile boolean open;
   private volatile int responseKeys = Integer.MAX_VALUE;
   private volatile Supplier<@Nullable WriteHold> hold = () -> null;
+  private volatile @Nullable Supplier<CompletableFuture<?>> beforeRequests;
   private volatile LongFunction<List<Long>> otherMeanings = _ -> List.of();
 
   /**
@@ -359,13 +361,29 @@ public final class ReplicatedStore implements KeyValueStore {
                         .begin());
   }
 
+  /** Lets each request but a stale read wait for a step. */
+  public void beforeRequests(Supplier<CompletableFuture<?>> step) {
+    base.beforeRequests = step;
+  }
+
   @Override
   public <R> CompletableFuture<R> execute(KvRequest<R> request) {
+    Supplier<CompletableFuture<?>> step = base.beforeRequests;
+    return step == null
+            || !base.open
+            || (request instanceof KvRequest.Read<R> read
+                && read.consistency() == ReadConsistency.STALE)
+        ? executeNow(request)
+        : step.get().thenCompose(_ -> executeNow(request));
+  }
+
+  private <R> CompletableFuture<R> executeNow(KvRequest<R> request) {
     return switch (request) {
       case KvRequest.Get get -> request.futureOf(get, readKey(get));
       case KvRequest.Scan scan -> request.futureOf(scan, readPage(scan.query()));
       case KvRequest.History history -> request.futureOf(history, readHistory(history));
       case KvRequest.ListChanges list -> request.futureOf(list, listChanges(list));
+      case KvRequest.ReadRevision read -> request.futureOf(read, readRevision(read));
       case KvRequest.ListSizes list -> request.futureOf(list, listSizes(list));
       case KvRequest.Put put -> {
         counts.puts.increment();
@@ -639,6 +657,16 @@ public final class ReplicatedStore implements KeyValueStore {
         () -> {
           PastReads reads = pastReads(true);
           return reads.fromHistory(() -> new ChangesScan(request).run(reads), request::failed);
+        });
+  }
+
+  private CompletableFuture<RevisionReply> readRevision(KvRequest.ReadRevision request) {
+    return after(
+        whenReadable(request.consistency()),
+        request,
+        () -> {
+          PastReads reads = pastReads(true);
+          return reads.fromHistory(() -> new RevisionScan(request).run(reads), request::failed);
         });
   }
 

@@ -59,8 +59,8 @@ public final class TtlSweeper {
     return underWay;
   }
 
-  /** Proposes one command, and then more for as long as each is full. */
-  private CompletableFuture<?> propose() {
+  /** Proposes one command, and then more for as long as each is full. For any thread. */
+  public CompletableFuture<?> propose() {
     boolean isIdle = stateMachine.deadlines().isEmpty() && !stateMachine.view().restored();
     if (isIdle || !leads.getAsBoolean()) {
       return CompletableFuture.completedFuture(null);

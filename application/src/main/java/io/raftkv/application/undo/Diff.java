@@ -95,7 +95,11 @@ public final class Diff {
         .thenComposeAsync(
             reply ->
                 switch (reply) {
-                  case PageReply.Page now -> withObstacles(merge(old, now));
+                  case PageReply.Page now -> {
+                    Page page = merge(old, now);
+                    yield withObstacles(page.differences())
+                        .<Reply>thenApply(all -> new Page(all, page.last()));
+                  }
                   case ReadFailure why -> CompletableFuture.completedFuture(new Failed(why));
                 },
             worker);
@@ -139,23 +143,27 @@ public final class Diff {
   }
 
   private static boolean differ(VersionedValue old, VersionedValue now) {
-    return old.modRevision() != now.modRevision()
-        && (old.lease() != now.lease()
-            || old.deadlineMillis() != now.deadlineMillis()
-            || !old.value().equals(now.value()));
+    return old.modRevision() != now.modRevision() && !hasSameContent(old, now);
   }
 
-  private CompletableFuture<Reply> withObstacles(Page page) {
+  static boolean hasSameContent(VersionedValue one, VersionedValue other) {
+    return one.lease() == other.lease()
+        && one.deadlineMillis() == other.deadlineMillis()
+        && one.value().equals(other.value());
+  }
+
+  /** Adds the obstacles that the old versions have. */
+  CompletableFuture<List<Difference>> withObstacles(List<Difference> differences) {
     Map<Long, CompletableFuture<Boolean>> ended = new HashMap<>();
     List<CompletableFuture<Difference>> all =
-        page.differences().stream().map(each -> withObstacle(each, ended)).toList();
+        differences.stream().map(each -> withObstacle(each, ended)).toList();
     return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
-        .thenApply(_ -> new Page(all.stream().map(CompletableFuture::join).toList(), page.last()));
+        .thenApply(_ -> all.stream().map(CompletableFuture::join).toList());
   }
 
   private CompletableFuture<Difference> withObstacle(
       Difference plain, Map<Long, CompletableFuture<Boolean>> ended) {
-    VersionedValue old = plain.old();
+    VersionedValue old = plain.obstacle() == null ? plain.old() : null;
     if (old != null && store.deadlines().isOver(old.deadlineMillis())) {
       return CompletableFuture.completedFuture(
           new Difference(plain.key(), old, plain.now(), Obstacle.EXPIRED));

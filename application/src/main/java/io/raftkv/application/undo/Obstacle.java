@@ -2,7 +2,7 @@ package io.raftkv.application.undo;
 
 /** The reason why a key cannot get its old state back. */
 public enum Obstacle {
-  /** The key has changed since the plan was made. */
+  /** The key has changed since the plan was made, or since the change that is undone. */
   CHANGED,
   /** The old value's lease has ended. */
   LEASE_ENDED,

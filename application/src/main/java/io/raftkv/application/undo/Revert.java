@@ -15,8 +15,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.function.ToLongFunction;
@@ -30,6 +32,7 @@ public final class Revert {
   private final KeyValueStore store;
   private final Executor worker;
   private final Map<Key, Obstacle> skipped = new ConcurrentSkipListMap<>();
+  private final Queue<ChangeId> written = new ConcurrentLinkedQueue<>();
   private volatile @Nullable WriteReply failure;
 
   /**
@@ -37,8 +40,10 @@ public final class Revert {
    *
    * @param skipped the keys that were left as they are
    * @param failure why other keys may not have been written either; null if all were
+   * @param written the revisions that the writes have made
    */
-  public record Result(Map<Key, Obstacle> skipped, @Nullable WriteReply failure) {}
+  public record Result(
+      Map<Key, Obstacle> skipped, @Nullable WriteReply failure, List<ChangeId> written) {}
 
   /** Creates a revert. The worker may have to wait for values on disk. */
   public Revert(KeyValueStore store, Executor worker) {
@@ -63,18 +68,19 @@ public final class Revert {
             .add(change);
       }
     }
-    return writeAll(batches.values())
+    return writeAll(batches.values(), groupOf)
         .thenCompose(_ -> recheckAll(changes))
-        .thenApply(_ -> new Result(skipped, failure));
+        .thenApply(_ -> new Result(skipped, failure, List.copyOf(written)));
   }
 
-  private CompletableFuture<Void> writeAll(Collection<List<Command.Change>> batches) {
+  private CompletableFuture<Void> writeAll(
+      Collection<List<Command.Change>> batches, ToLongFunction<Key> groupOf) {
     return CompletableFuture.allOf(
-        batches.stream().map(this::write).toArray(CompletableFuture<?>[]::new));
+        batches.stream().map(batch -> write(batch, groupOf)).toArray(CompletableFuture<?>[]::new));
   }
 
   /** Writes a batch. If a key prevents that, halves the batch until the key is alone. */
-  private CompletableFuture<Void> write(List<Command.Change> batch) {
+  private CompletableFuture<Void> write(List<Command.Change> batch, ToLongFunction<Key> groupOf) {
     return store
         .batch(batch, null)
         .thenComposeAsync(
@@ -82,11 +88,15 @@ public final class Revert {
               Obstacle obstacle = obstacle(reply);
               if (obstacle != null && batch.size() > 1) {
                 int half = batch.size() / 2;
-                return writeAll(List.of(batch.subList(0, half), batch.subList(half, batch.size())));
+                return writeAll(
+                    List.of(batch.subList(0, half), batch.subList(half, batch.size())), groupOf);
               }
               if (obstacle != null) {
                 skipped.put(batch.getFirst().key(), obstacle);
-              } else if (!(reply instanceof WriteReply.Applied(Outcome.BatchApplied _))) {
+              } else if (reply instanceof WriteReply.Applied(Outcome.BatchApplied done)) {
+                long group = groupOf.applyAsLong(batch.getFirst().key());
+                written.add(new ChangeId(group, done.revision()));
+              } else {
                 failure = reply;
               }
               return CompletableFuture.completedFuture(null);

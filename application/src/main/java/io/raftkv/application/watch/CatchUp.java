@@ -9,6 +9,7 @@ import io.raftkv.domain.history.DamagedHistoryException;
 import io.raftkv.domain.history.PastKeys;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.mvcc.Changes;
+import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.state.StateMachine;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,29 @@ final class CatchUp {
    * watch must wait until a read or its watcher resumes it.
    */
   @Nullable Step next(long upTo) {
+    Step step = nextStep(upTo);
+    return step != null && step.signal() instanceof WatchSignal.Changed part && isOldest(part)
+        ? new Step(withoutReplaced(part), step.next(), step.bytes(), step.skipped())
+        : step;
+  }
+
+  /** Returns whether the watch begins with changes whose earlier state nobody may read any more. */
+  private boolean isOldest(WatchSignal.Changed part) {
+    long revision = part.of().revision();
+    return revision == history.readFloor()
+        && revision > history.floor()
+        && revision == watch.query.startRevision();
+  }
+
+  private static WatchSignal.Changed withoutReplaced(WatchSignal.Changed part) {
+    List<KeyChange> bare =
+        part.shown().stream()
+            .map(one -> new KeyChange(one.kind(), one.key(), one.now(), one.conditional(), null))
+            .toList();
+    return new WatchSignal.Changed(part.of(), bare, part.positions(), part.hasMore());
+  }
+
+  private @Nullable Step nextStep(long upTo) {
     if (!history.equals(stateMachine.history()) || !filter.ranges().equals(watch.ranges())) {
       history = stateMachine.history();
       filter = new ChangeFilter(watch.query, watch.ranges());

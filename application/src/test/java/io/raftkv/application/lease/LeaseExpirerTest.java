@@ -21,6 +21,7 @@ import io.raftkv.domain.key.Value;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 final class LeaseExpirerTest {
@@ -58,7 +59,8 @@ final class LeaseExpirerTest {
 
   @Test
   void aClockOfATestCountsItsJumpsForwardButNotBack() {
-    fixture.expirer.follow(() -> Instant.ofEpochMilli(fixture.millis));
+    fixture.expirer.follow(
+        () -> Instant.ofEpochMilli(fixture.millis), () -> CompletableFuture.completedFuture(null));
     fixture.grant(8, 3_600_001);
     fixture.millis -= 60_000;
     fixture.grant(7, 3_600_000);

@@ -11,8 +11,10 @@ import io.raftkv.application.api.kv.PageQuery;
 import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.application.api.kv.RangeDeletion;
 import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.api.kv.RevisionReply;
 import io.raftkv.application.api.kv.SizesReply;
 import io.raftkv.application.api.kv.Transaction;
+import io.raftkv.application.undo.ChangeId;
 import io.raftkv.application.undo.Obstacle;
 import io.raftkv.application.undo.Revert;
 import io.raftkv.domain.access.Denial;
@@ -24,6 +26,7 @@ import io.raftkv.domain.command.TxnTree;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
+import io.raftkv.domain.mvcc.KeyEntry;
 import io.raftkv.domain.mvcc.Retention;
 import java.time.InstantSource;
 import java.util.List;
@@ -52,6 +55,9 @@ final class RequestAuthorizationTest {
 
   private static final KvRequest.ListSizes SIZES =
       new KvRequest.ListSizes(List.of(KeyRange.ALL), 9, ReadConsistency.STALE);
+
+  private static final KvRequest.ReadRevision REVISION =
+      new KvRequest.ReadRevision(List.of(KeyRange.ALL), 0, 1, 0);
 
   private static final KvRequest.History HISTORY =
       new KvRequest.History(KEY, Long.MAX_VALUE, 9, ReadConsistency.LINEARIZABLE);
@@ -159,6 +165,22 @@ final class RequestAuthorizationTest {
     }
   }
 
+  @Test
+  void aRevisionShowsOnlyReadableKeys() {
+    KeyValueStore tenant = callers.store("tenant", Role.READ, Scope.rootedAt(Key.of("other/")));
+    Command.Put own =
+        new Command.Put(Key.of("own/k"), Value.of("v"), Command.NO_DEADLINE, Precondition.NONE);
+    var _ = live.store().batch(List.of(PUT, own), null).join();
+
+    assertEquals(List.of(own.key()), written(reader));
+    assertEquals(List.of(Key.of("k")), written(tenant));
+  }
+
+  private static List<Key> written(KeyValueStore store) {
+    return ((RevisionReply.Part) store.execute(REVISION).join())
+        .after().stream().map(KeyEntry::key).toList();
+  }
+
   private static List<String> changes(KeyValueStore store) {
     return ((ChangesReply.Rows) store.execute(CHANGES).join())
         .rows().stream()
@@ -187,7 +209,7 @@ final class RequestAuthorizationTest {
         new Command.Put(Key.of("own/k"), Value.of("v"), Command.NO_DEADLINE, Precondition.NONE);
 
     assertEquals(
-        new Revert.Result(Map.of(KEY, Obstacle.FORBIDDEN), null),
+        new Revert.Result(Map.of(KEY, Obstacle.FORBIDDEN), null, List.of(new ChangeId(0, 1))),
         new Revert(writer, Runnable::run).run(List.of(PUT, own), _ -> 0).join());
     assertEquals(List.of("PUT writer"), authors(reader, own.key()));
   }
@@ -200,7 +222,8 @@ final class RequestAuthorizationTest {
   }
 
   static Stream<KvRequest<?>> requests() {
-    return Stream.concat(DENIED.keySet().stream(), Stream.of(SCAN, HISTORY, CHANGES, SIZES));
+    return Stream.concat(
+        DENIED.keySet().stream(), Stream.of(SCAN, HISTORY, CHANGES, SIZES, REVISION));
   }
 
   private static Stream<Class<?>> records(Class<?> type) {

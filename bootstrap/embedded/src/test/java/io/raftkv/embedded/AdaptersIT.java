@@ -13,6 +13,7 @@ import io.raftkv.application.port.backup.BackupStore;
 import io.raftkv.application.port.log.AppendReply;
 import io.raftkv.application.port.log.ReplicatedLog;
 import io.raftkv.application.port.log.SnapshotStore;
+import io.raftkv.client.Precondition;
 import io.raftkv.client.RaftKvClient;
 import io.raftkv.client.RaftKvException;
 import io.raftkv.client.RangeQuery;
@@ -43,6 +44,8 @@ import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 import org.apache.logging.log4j.Level;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Swaps adapters of the server in the jar, which has a class loader of its own. */
 final class AdaptersIT {
@@ -76,6 +79,27 @@ final class AdaptersIT {
       assertEquals(
           List.of("long"),
           client.stream(RangeQuery.prefix("")).map(entry -> entry.key().utf8()).toList());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void theRequestAfterAJumpOfTheClockFindsNoExpiredKey(int nodes) {
+    AtomicReference<Instant> now = new AtomicReference<>(Instant.now());
+    try (EmbeddedRaftKv store = EmbeddedRaftKv.builder().nodes(nodes).clock(now::get).start()) {
+      for (EmbeddedNode node : store.nodes()) {
+        try (RaftKvClient client = RaftKvClient.connect(node.grpcAddress())) {
+          for (int round = 0; round < 4; round++) {
+            assertTrue(client.putIf("timed", "v", Precondition.absent()).isApplied());
+            assertTrue(client.setTimeToLive("timed", Duration.ofMinutes(30)).isPresent());
+            client.put("leased", "v", client.leases().grant(Duration.ofMinutes(30)).id());
+            now.set(now.get().plus(Duration.ofHours(1)));
+            if (round % 2 == 1) { // otherwise the conditional write comes first
+              assertEquals(List.of(), client.stream(RangeQuery.prefix("")).toList());
+            }
+          }
+        }
+      }
     }
   }
 

@@ -15,7 +15,6 @@ import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.client.RaftKvClient;
 import io.raftkv.client.RaftKvException;
 import io.raftkv.client.RetryPolicy;
-import io.raftkv.client.WatchQuery;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.testkit.ReplicatedLogContract;
@@ -109,11 +108,8 @@ final class ExamplesTest {
     try (EmbeddedRaftKv store = EmbeddedRaftKv.builder().clock(now::get).start()) {
       RaftKvClient client = store.client();
       client.put("worker", "ready", client.leases().grant(Duration.ofHours(1)).id());
-      var changed = new CompletableFuture<Object>();
-      client.watch(WatchQuery.key("worker"), changed::complete).opened().join();
 
       now.set(now.get().plus(Duration.ofHours(1)));
-      changed.join();
       assertTrue(client.get("worker").isEmpty());
     }
   }

@@ -16,6 +16,7 @@ import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.application.api.kv.RangeDeletionReply;
 import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.application.api.kv.ReadReply;
+import io.raftkv.application.api.kv.RevisionReply;
 import io.raftkv.application.api.kv.SizesReply;
 import io.raftkv.application.api.kv.TxnReply;
 import io.raftkv.domain.command.Outcome;
@@ -192,6 +193,7 @@ public final class MeteredStore implements KeyValueStore {
           PageReply.Page _,
           HistoryReply.Events _,
           ChangesReply.Rows _,
+          RevisionReply.Part _,
           SizesReply.Current _,
           SizesReply.Past _,
           TxnReply.Done _,
@@ -218,7 +220,11 @@ public final class MeteredStore implements KeyValueStore {
   private static Operation operation(KvRequest<?> request) {
     return switch (request) {
       case KvRequest.Get _, KvRequest.History _ -> Operation.GET;
-      case KvRequest.Scan _, KvRequest.ListChanges _, KvRequest.ListSizes _ -> Operation.SCAN;
+      case KvRequest.Scan _,
+          KvRequest.ListChanges _,
+          KvRequest.ReadRevision _,
+          KvRequest.ListSizes _ ->
+          Operation.SCAN;
       case KvRequest.Put _ -> Operation.PUT;
       case KvRequest.Delete _ -> Operation.DELETE;
       case KvRequest.Batch _ -> Operation.BATCH;

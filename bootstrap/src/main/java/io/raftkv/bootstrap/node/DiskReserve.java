@@ -47,10 +47,13 @@ final class DiskReserve {
   void tick() {
     // Two snapshots exist already. A third is written before the oldest goes.
     long wanted = BASE_BYTES + snapshotBytes.getAsLong();
+    long shortage = 0;
     for (File folder : folders) {
       long reserve = Math.min(wanted, folder.getTotalSpace() / DISK_SHARE);
+      long free = folder.getUsableSpace();
       // Writes resume with a little more room, so that they do not stop again at once.
-      if (folder.getUsableSpace() < (isLow ? reserve + reserve / 16 : reserve)) {
+      long resumes = reserve + reserve / 16;
+      if (free < (isLow ? resumes : reserve)) {
         if (!isLow) {
           LOG.error(
               "the disk of {} has less than {} MiB left: writes that add data are refused; delete"
@@ -58,10 +61,13 @@ final class DiskReserve {
               folder,
               reserve >> 20);
         }
+        values.setDiskShortage(resumes - free);
         set(true);
         return;
       }
+      shortage = Math.max(shortage, reserve + reserve / 8 - free); // history goes before writes do
     }
+    values.setDiskShortage(shortage);
     if (isLow) {
       LOG.info("the disk has room for all writes again");
     }

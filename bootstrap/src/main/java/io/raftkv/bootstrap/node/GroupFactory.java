@@ -297,7 +297,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
                     whole.revisions(),
                     whole.bytes() / parts,
                     whole.imageBytes() / parts,
-                    whole.bytes()),
+                    whole.blockBytes()),
                 Math.min(configuration.value(Settings.WAL_BATCH_BYTES), SHARD_BATCH_BYTES),
                 values),
             _ -> adapters.withLog(raft(shard, initialMembers, values)),
@@ -316,7 +316,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
     group.observe(etcdMeters.entries(activity.entries(guard)));
     group.leaseExpirer().checkpointEvery(configuration.value(Settings.LEASE_CHECKPOINT_INTERVAL));
     if (adapters.replaces(InstantSource.class)) {
-      group.leaseExpirer().follow(clock);
+      group.follow(clock);
     }
   }
 
@@ -403,7 +403,8 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
     return new Retention(
         configuration.historyRevisions(nodeValues.hasFiles()),
         nodeValues.budget().historyBytes(),
-        heap.imageBytes());
+        heap.imageBytes(),
+        nodeValues.budget().blockBytes());
   }
 
   private GroupOptions options(Retention retention, long batchBytes, GroupValues values) {

@@ -23,10 +23,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
 
 /** The place of this node's large values, as the settings and the data folder say. */
 @Singleton
 public final class NodeValues implements StoredValues {
+  private static final Logger LOG = LogManager.getLogger(NodeValues.class);
+
   /** Below this size, the place of a value on disk would save too little memory. */
   private static final int THRESHOLD_BYTES = 1 << 10;
 
@@ -39,15 +43,19 @@ public final class NodeValues implements StoredValues {
   private final ValueEnvironment environment;
   private final Path dataFolder;
   private final boolean isFolderNew;
+  private final boolean defragKeepsHistory;
   private final StoreBudget budget;
   private final ErasureState erasures;
 
   @Inject
   NodeValues(Configuration configuration, DataDirectory directory, HeapBudget heap) {
     dataFolder = configuration.value(Settings.DATA_DIR);
-    erasures = new ErasureState(new ErasureFile(dataFolder), new Log4jServerLog());
+    erasures =
+        new ErasureState(
+            new ErasureFile(dataFolder, configuration.raftFolder()), new Log4jServerLog());
     FolderUsage usage = FolderUsage.of(directory, configuration.raftFolder());
     isFolderNew = usage.isNew();
+    defragKeepsHistory = configuration.value(Settings.DEFRAG_KEEPS_HISTORY);
     budget =
         StoreBudget.of(
             configuration, heap, isFolderNew, usage.hadValuesOnDisk(), usage.roomBytes());
@@ -94,12 +102,24 @@ public final class NodeValues implements StoredValues {
   @Override
   public boolean requestErasure() {
     var _ = requestDurableErasure();
-    return hasFiles();
+    return true;
   }
 
   @Override
   public CompletableFuture<Boolean> requestDurableErasure() {
-    return hasFiles() ? erasures.request() : CompletableFuture.completedFuture(false);
+    return erasures.request();
+  }
+
+  @Override
+  public CompletableFuture<Boolean> defragment() {
+    if (defragKeepsHistory) {
+      LOG.info("the defragmentation erases nothing, because of storage.defrag_keeps_history");
+      return CompletableFuture.completedFuture(false);
+    }
+    LOG.warn(
+        "the defragmentation erases the compacted history on all nodes and at a standby, so it can"
+            + " no longer be undone; storage.defrag_keeps_history=true prevents that");
+    return requestDurableErasure();
   }
 
   public ErasureState erasures() {

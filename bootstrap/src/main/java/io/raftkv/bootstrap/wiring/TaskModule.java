@@ -55,7 +55,8 @@ interface TaskModule {
     ServerLog log = new Log4jServerLog();
     Duration retention = configuration.historyRetention(values.hasFiles());
     Duration leadersEvery = configuration.value(ShardSettings.BALANCE_LEADERS_EVERY);
-    Duration eraseInterval = configuration.value(Settings.ERASE_INTERVAL);
+    Duration eraseInterval =
+        values.hasFiles() ? configuration.value(Settings.ERASE_INTERVAL) : Duration.ZERO;
     return new NodeTasks(
         host,
         readiness,
@@ -69,16 +70,14 @@ interface TaskModule {
         configuration.value(Settings.RAFT_ENABLED)
             ? Optional.of(new ShardMaintenance(balancer, leadersEvery, monitor::changed, log))
             : Optional.empty(),
-        values.hasFiles()
-            ? Optional.of(
-                new ErasureSchedule(
-                    eraseInterval,
-                    values.erasures(),
-                    host::all,
-                    host.environment().clock(),
-                    host::nanoTime,
-                    log))
-            : Optional.empty(),
+        Optional.of(
+            new ErasureSchedule(
+                eraseInterval,
+                values.erasures(),
+                host::all,
+                host.environment().clock(),
+                host::nanoTime,
+                log)),
         backups,
         archiver);
   }

@@ -234,4 +234,20 @@ final class ErasureScheduleTest {
     assertErasuresAfter(MINUTE, 1, 1);
     assertEquals(began, file.lastComplete());
   }
+
+  @Test
+  void anErasureIsIncompleteWhileAFileIsSetAside() throws IOException {
+    Path aside = Files.createDirectories(folder.resolve("wal.migrated-20300101T000000Z"));
+    try (LogLines log = new LogLines(ErasureSchedule.class)) {
+      requestErasure();
+      assertErasuresAfter(MINUTE, 1, 1);
+      assertTrue(log.lines().getLast().contains("set aside: " + aside), log.lines()::toString);
+      assertEquals(Instant.EPOCH, file.lastComplete());
+
+      Files.delete(aside);
+      requestErasure();
+      assertErasuresAfter(MINUTE, 2, 2);
+      assertEquals(now, file.lastComplete());
+    }
+  }
 }

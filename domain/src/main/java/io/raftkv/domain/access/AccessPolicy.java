@@ -70,6 +70,17 @@ public final class AccessPolicy {
     return allowIf(rights.role() == Role.ADMIN || key.userId().equals(userId), Denial.OWNER);
   }
 
+  /**
+   * Decides whether the caller may see or revoke this one of its user's API keys. A key with less
+   * than its user's rights may do so only with itself. The node that takes a request decides this,
+   * and not the log, whose earlier entries must keep their outcomes.
+   */
+  public static Decision decideSibling(Principal caller, UUID key, AuthState authState) {
+    return allowIf(
+        caller.actor().credential().equals(new Credential.Key(key)) || !authState.isLimited(caller),
+        Denial.OWNER);
+  }
+
   /** Allows deleting an unknown key, because the deletion itself reports the error. */
   private static Decision decideDelete(Principal caller, @Nullable ApiKey key) {
     if (key == null || caller.role() == Role.ADMIN) {

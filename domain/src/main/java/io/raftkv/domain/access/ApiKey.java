@@ -46,6 +46,11 @@ public record ApiKey(
     }
   }
 
+  /** Returns the name by which people know the key: its own, or else its id. */
+  public String label() {
+    return name.isEmpty() ? id.toString() : name;
+  }
+
   public boolean isExpired(long nowMillis) {
     return expiresMillis != NEVER && nowMillis >= expiresMillis;
   }

@@ -9,10 +9,14 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The API keys by id and by digest. One thread writes, any number of threads read. */
+/**
+ * The API keys by id, by digest and as {@link Authors}. One thread writes, any number of threads
+ * read.
+ */
 final class ApiKeys {
   private final Map<UUID, ApiKey> byId = new ConcurrentHashMap<>();
   private final Map<KeyDigest, ApiKey> byDigest = new ConcurrentHashMap<>();
+  private final Map<UUID, ApiKey> byAuthor = new ConcurrentHashMap<>();
   private final Map<UUID, List<UUID>> ofUser = new HashMap<>(); // only for the writing thread
 
   @Nullable ApiKey get(UUID id) {
@@ -21,6 +25,10 @@ final class ApiKeys {
 
   @Nullable ApiKey get(KeyDigest digest) {
     return byDigest.get(digest);
+  }
+
+  @Nullable ApiKey ofAuthor(UUID author) {
+    return byAuthor.get(author);
   }
 
   Collection<ApiKey> all() {
@@ -46,6 +54,7 @@ final class ApiKeys {
   void replace(ApiKey key) {
     byId.put(key.id(), key);
     byDigest.put(key.digest(), key);
+    byAuthor.put(Authors.of(key.userId(), key.id()), key);
   }
 
   /** Removes a key and returns it, or returns null if the key does not exist. */
@@ -53,6 +62,7 @@ final class ApiKeys {
     ApiKey key = byId.remove(id);
     if (key != null) {
       byDigest.remove(key.digest());
+      byAuthor.remove(Authors.of(key.userId(), key.id()));
       ofUser.computeIfPresent(
           key.userId(),
           (_, ids) -> {

@@ -4,6 +4,7 @@ import io.raftkv.domain.key.Key;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -136,6 +137,25 @@ public final class AuthState {
     return entries;
   }
 
+  @Nullable ApiKey keyOfAuthor(UUID author) {
+    return content.keys.ofAuthor(author);
+  }
+
+  /** Searches all users for the one whose id begins as the author does. */
+  Optional<User> userOfRevokedKey(UUID author) {
+    return content.users.all().stream()
+        .filter(user -> user.id().getMostSignificantBits() == author.getMostSignificantBits())
+        .min(Comparator.comparing(User::id));
+  }
+
+  /** Returns whether the caller has sent an API key that allows less than its user may do. */
+  public boolean isLimited(Principal caller) {
+    long at = revision;
+    User user = content.users.get(caller.userId());
+    return caller.actor().credential() instanceof Credential.Key
+        && (user == null || !rights(user, at).rights().isWithin(caller.rights()));
+  }
+
   /** Checks the actor's credential, and returns its rights or the reason for its rejection. */
   public Resolution resolve(Actor actor, long nowMillis) {
     long at = revision; // read first, as RightsCache requires
@@ -154,21 +174,27 @@ public final class AuthState {
         }
         yield key.isExpired(nowMillis)
             ? new Resolution.Rejected(Denial.KEY_EXPIRED)
-            : accepted(actor, user, rights(key, user, at));
+            : accepted(actor, user, rights(key, user, at), key.label());
       }
       case Credential.Token(UUID id, long epoch) ->
           epoch != user.epoch() || content.revoked.contains(id)
               ? new Resolution.Rejected(Denial.TOKEN_REVOKED)
-              : accepted(actor, user, rights(user, at));
-      case Credential.Certificate _ -> accepted(actor, user, rights(user, at));
+              : accepted(actor, user, rights(user, at), null);
+      case Credential.Certificate _ -> accepted(actor, user, rights(user, at), null);
     };
   }
 
-  private static Resolution accepted(Actor actor, User user, RightsCache.Known known) {
+  private static Resolution accepted(
+      Actor actor, User user, RightsCache.Known known, @Nullable String apiKey) {
     boolean byPassword = actor.credential() instanceof Credential.Token;
     return new Resolution.Known(
         new Principal(
-            actor, user.name(), known.scope(), known.rights(), user.loopbackOnly() && byPassword));
+            actor,
+            user.name(),
+            known.scope(),
+            known.rights(),
+            user.loopbackOnly() && byPassword,
+            apiKey));
   }
 
   /** Returns what the user's own role and its named roles allow together. */

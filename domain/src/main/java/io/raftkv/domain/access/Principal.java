@@ -1,6 +1,7 @@
 package io.raftkv.domain.access;
 
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An authenticated caller and its rights, according to the auth state.
@@ -10,9 +11,21 @@ import java.util.UUID;
  *     it. Only the rights decide, since named roles add to them
  * @param loopbackOnly whether the caller may connect only from the server's own machine, because it
  *     logged in with a default password
+ * @param apiKey the {@link ApiKey#label} of the caller's API key; null for other credentials
  */
 public record Principal(
-    Actor actor, String name, Scope scope, Rights rights, boolean loopbackOnly) {
+    Actor actor,
+    String name,
+    Scope scope,
+    Rights rights,
+    boolean loopbackOnly,
+    @Nullable String apiKey) {
+
+  /** Creates a caller whose API key, if it has one, has no known name. */
+  public Principal(Actor actor, String name, Scope scope, Rights rights, boolean loopbackOnly) {
+    this(actor, name, scope, rights, loopbackOnly, null);
+  }
+
   public UUID userId() {
     return actor.userId();
   }

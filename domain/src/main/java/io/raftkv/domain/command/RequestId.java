@@ -1,5 +1,10 @@
 package io.raftkv.domain.command;
 
+import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The id that a client gives to a request, so that the store recognizes a retry. The APIs call it
  * an idempotency key. It is not the id under which logs show the request.
@@ -12,11 +17,40 @@ public record RequestId(String client, long sequence) {
   /** The longest name of a client, in characters. Each character is one byte. */
   public static final int CLIENT_CHARS_MAX = 64;
 
+  private static final String SINGLE_USE = "uuid:";
+  private static final Pattern UUID_TEXT =
+      Pattern.compile("(\"?)(\\p{XDigit}{8}(?:-?\\p{XDigit}{4}){3}-?\\p{XDigit}{12})\\1");
+  private static final Pattern NUMBERED = Pattern.compile("([^/]+)/([1-9][0-9]{0,18})");
+
   /** Rejects an invalid name or number. */
   public RequestId {
     if (!isClient(client) || sequence < 1) {
       throw new IllegalArgumentException("not a request id: " + client + "/" + sequence);
     }
+  }
+
+  /**
+   * Parses an idempotency key: {@code client/sequence}, or a UUID, perhaps in quotes. A UUID stands
+   * for a client with one request. Returns null for any other text.
+   */
+  public static @Nullable RequestId parse(String text) {
+    Matcher uuid = UUID_TEXT.matcher(text);
+    if (uuid.matches()) {
+      byte[] bytes = HexFormat.of().parseHex(uuid.group(2).replace("-", ""));
+      return new RequestId(SINGLE_USE + HexFormat.of().formatHex(bytes), 1);
+    }
+    Matcher parts = NUMBERED.matcher(text);
+    long sequence = parts.matches() ? Long.parseUnsignedLong(parts.group(2)) : 0;
+    return sequence > 0 && isClient(parts.group(1))
+        ? new RequestId(parts.group(1), sequence)
+        : null;
+  }
+
+  /** Returns whether this id was made from a UUID. */
+  public boolean isSingleUse() {
+    return sequence == 1
+        && client.length() == SINGLE_USE.length() + 32
+        && client.startsWith(SINGLE_USE);
   }
 
   /** Returns whether the text is a valid client name. */

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * described there must be opened first; here a client's first request does this. Time comes from
  * the log, so every replica forgets a client at the same entry.
  *
- * <p>The apply thread uses it. Other threads may only {@link #recall} and call {@link #leavesRoom}.
+ * <p>The apply thread uses it. Other threads may only {@link #recall}, and ask for room.
  */
 @DomainOnly
 public final class ClientTable {
@@ -135,6 +135,11 @@ public final class ClientTable {
     }
     SessionQuotas.Share own = quotas.of(users);
     return own.clients() < freeClients && own.bytes() < freeBytes;
+  }
+
+  /** Returns whether a client with a single request leaves half of the table to the others. */
+  public synchronized boolean leavesHalf(String name) {
+    return clients.size() < limits.clients() / 2 || clients.containsKey(name);
   }
 
   /** Returns the outcome of an earlier request, or null if there was none. */

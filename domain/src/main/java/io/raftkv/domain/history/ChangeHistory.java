@@ -49,6 +49,7 @@ public final class ChangeHistory {
   private long evicted;
   private long evictedAtMillis;
   private boolean evictedByCount;
+  private @Nullable EarlyEnd earlyEnd; // until it is polled
 
   /**
    * Creates an empty history.
@@ -155,6 +156,47 @@ public final class ChangeHistory {
   public synchronized void dropBefore(long revision) {
     readFloor = Math.max(readFloor, revision);
     dropUpTo(revision - 1);
+  }
+
+  /** Works as {@link #dropBefore(long)}, and notes the reason if that drops anything. */
+  public synchronized void dropBefore(long revision, EarlyEnd why) {
+    earlyEnd = Math.min(revision, end.revision()) > readFloor ? why : earlyEnd;
+    dropBefore(revision);
+  }
+
+  /** Drops everything, since the next revision is this far one. Apply thread only. */
+  @DomainOnly
+  public synchronized void skipTo(long revision) {
+    earlyEnd = end.revision() > readFloor ? EarlyEnd.REVISION_JUMP : earlyEnd;
+    dropUpTo(revision);
+  }
+
+  /** Returns why history has last ended early since the previous call; null if it has not. */
+  public synchronized @Nullable EarlyEnd pollEarlyEnd() {
+    EarlyEnd why = earlyEnd;
+    earlyEnd = null;
+    return why;
+  }
+
+  /** Returns the size of the values that only the blocks keep on disk. Visits all blocks. */
+  public long diskBytes() {
+    return blocks().stream().mapToLong(HistoryBlock::diskBytes).sum();
+  }
+
+  /** Drops the oldest block for a disk that is short of room. Returns its size; 0 without one. */
+  public synchronized long dropOldestBlock() {
+    if (packed.blocks().isEmpty()) {
+      return 0;
+    }
+    HistoryBlock oldest = packed.blocks().getFirst();
+    earlyEnd = EarlyEnd.DISK;
+    dropUpTo(oldest.to());
+    return oldest.diskBytes();
+  }
+
+  /** Drops the oldest blocks beyond a limit that is lower than that of the {@link Retention}. */
+  public synchronized void trimBlocks(long bytesMax) {
+    trimBlocks(bytesMax, 0);
   }
 
   /** Drops the changes up to this revision. A block stays until all its revisions are dropped. */

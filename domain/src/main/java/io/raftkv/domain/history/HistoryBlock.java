@@ -33,6 +33,10 @@ record HistoryBlock(
     return bytes;
   }
 
+  long diskBytes() {
+    return value.size() + attachments.stream().mapToLong(one -> one.value().size()).sum();
+  }
+
   /**
    * Returns the large value that the change at the position has replaced; null if there is none.
    */

@@ -10,7 +10,7 @@ import io.raftkv.domain.snapshot.StateImage;
  * @param imageBytes the approximate memory for superseded versions while a {@link StateImage} needs
  *     them; beyond it the image becomes void
  * @param blockBytes what the history's blocks may count as. It exceeds {@code bytes} while the
- *     node's other groups leave room
+ *     node's keys and its other groups leave room
  */
 public record Retention(long revisions, long bytes, long imageBytes, long blockBytes) {
   private static final long IMAGE_BYTES_LEAST = 64L << 20;

@@ -3,6 +3,7 @@ package io.raftkv.domain.snapshot;
 import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.access.AuthEntry;
 import io.raftkv.domain.access.AuthState;
+import io.raftkv.domain.access.Authors;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.dedup.ClientSession;
 import io.raftkv.domain.dedup.ClientTable;
@@ -103,6 +104,11 @@ public class StateCheck implements StateSink {
   @Override
   public void add(ShardEntry entry) {
     ownership.load(entry);
+  }
+
+  /** Returns the authors of the history, as far as their users have been added. */
+  protected final Authors authors() {
+    return new Authors(authState);
   }
 
   /** Returns the shard map that has been added so far. */

@@ -4,6 +4,7 @@ import io.raftkv.domain.changelog.ChangeEvent;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.history.ChangeHistory;
+import io.raftkv.domain.history.EarlyEnd;
 import io.raftkv.domain.mvcc.Changes;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -50,7 +51,7 @@ final class ChangeJournal {
 
   /** Drops the history before a compacted revision, and lets standbys do the same. */
   void dropBefore(long revision) {
-    history.dropBefore(revision);
+    history.dropBefore(revision, EarlyEnd.REQUEST);
     droppedBefore = Math.max(droppedBefore, revision);
   }
 

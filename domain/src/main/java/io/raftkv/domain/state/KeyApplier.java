@@ -1,5 +1,6 @@
 package io.raftkv.domain.state;
 
+import io.raftkv.domain.access.Authors;
 import io.raftkv.domain.changelog.ChangeEvent;
 import io.raftkv.domain.changelog.KeyWrite;
 import io.raftkv.domain.command.Command;
@@ -11,6 +12,7 @@ import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.hash.StateHash;
 import io.raftkv.domain.history.BlockStore;
 import io.raftkv.domain.history.ChangeHistory;
+import io.raftkv.domain.history.EarlyEnd;
 import io.raftkv.domain.history.HistoryImage;
 import io.raftkv.domain.history.HistoryPacker;
 import io.raftkv.domain.history.HistoryRecord;
@@ -169,7 +171,9 @@ final class KeyApplier {
   /** Notes who has sent the command that is applied next. */
   void beginCommand(Command command) {
     author =
-        command instanceof Command.Authenticated sent ? sent.authContext().actor().userId() : null;
+        command instanceof Command.Authenticated sent
+            ? Authors.of(sent.authContext().actor())
+            : null;
   }
 
   void beginCommand(@Nullable UUID sender) {
@@ -253,7 +257,7 @@ final class KeyApplier {
   /** Skips all revisions up to this one. Earlier revisions cannot be read afterwards. */
   void skipTo(long later) {
     revision = later;
-    history.dropUpTo(revision);
+    history.skipTo(revision);
     keySpace.beginHistoryAt(revision);
   }
 
@@ -274,7 +278,8 @@ final class KeyApplier {
     journal.add(new ChangeEvent.Compacted(compacted));
     keySpace.compactTo(compacted);
     if (!history.hasBlocks()) {
-      history.dropBefore(compacted); // the heap is too scarce for what clients have given up
+      // The heap is too scarce for what clients have given up.
+      history.dropBefore(compacted, EarlyEnd.COMPACTION);
     }
     return new Outcome.Compacted(compacted);
   }

@@ -599,6 +599,11 @@ public final class StateMachine {
     return clientTable.leavesRoom(user -> root.equals(authState.rootOf(user)), client, bytesMax);
   }
 
+  /** Works as {@link ClientTable#leavesHalf}. */
+  public boolean leavesHalfOfRequests(String client) {
+    return clientTable.leavesHalf(client);
+  }
+
   /** Returns why a client's command would be denied now, or null if it would not. */
   public @Nullable Denial authorize(Command command) {
     if (command instanceof Command.Authenticated authenticated) {

@@ -25,10 +25,7 @@ public final class IdempotencyKey {
     if (text == null) {
       return null;
     }
-    int slash = text.indexOf('/');
-    String digits = text.substring(slash + 1);
-    boolean readable = slash > 0 && digits.matches("[1-9][0-9]{0,17}");
-    return Fields.id(
-        readable ? text.substring(0, slash) : "?", readable ? Long.parseLong(digits) : 0);
+    RequestId id = RequestId.parse(text);
+    return id != null ? id : Fields.id("?", 0); // which names the valid form
   }
 }

@@ -3,29 +3,26 @@ package io.raftkv.adapters.http.call;
 import io.raftkv.adapters.http.message.RequestException;
 import io.undertow.util.HeaderMap;
 import io.undertow.util.Headers;
-import io.undertow.util.HttpString;
 import io.undertow.util.Methods;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Keeps the {@code EventSource} of a browser alive while a node cannot serve its watch. An {@code
- * EventSource} gives up for good after any status but 200. It connects again after a stream that
- * ends, so a passing refusal becomes an empty stream.
+ * Keeps an {@code EventSource} alive while a node cannot serve its watch. An {@code EventSource}
+ * gives up for good after any status but 200. It connects again after a stream that ends, so a
+ * passing refusal becomes an empty stream.
  *
  * <p>Source: WHATWG, "HTML Living Standard", section 9.2.3.
  */
 final class EventSources {
   private static final String WATCH = "/watch";
   private static final String STREAM = "text/event-stream";
-  private static final String BROWSER = "Mozilla/";
-  private static final HttpString API_KEY = new HttpString("X-API-Key");
 
   private EventSources() {}
 
   /**
-   * Responds to the call with an empty stream if a browser's {@code EventSource} would give up
-   * because of the error, although the error will pass. Returns whether it did.
+   * Responds to the call with an empty stream if an {@code EventSource} would give up because of
+   * the error, although the error will pass. Returns whether it did.
    */
   static boolean tryRespond(HttpCall call, RequestException error) {
     boolean passing = error.status() == 503 || error.status() == 429;
@@ -41,19 +38,14 @@ final class EventSources {
   }
 
   /**
-   * Returns whether a browser's {@code EventSource} sent the request. Browsers let it accept only
-   * streams, and always bypass their caches for it. It cannot send credentials as headers. Scripts
-   * that read the stream by other means see the status, and handle it as they do today.
+   * Returns whether an {@code EventSource} sent the request, in a browser or as a library. It
+   * accepts only streams, and always bypasses caches. Scripts that read the stream by other means
+   * see the status.
    */
   private static boolean isEventSource(HttpCall call) {
     HeaderMap headers = call.requestHeaders();
-    String agent = headers.getFirst(Headers.USER_AGENT);
     return call.exchange().getRequestMethod().equals(Methods.GET)
         && STREAM.equals(headers.getFirst(Headers.ACCEPT))
-        && "no-cache".equals(headers.getFirst(Headers.CACHE_CONTROL))
-        && agent != null
-        && agent.startsWith(BROWSER)
-        && !headers.contains(Headers.AUTHORIZATION)
-        && !headers.contains(API_KEY);
+        && "no-cache".equals(headers.getFirst(Headers.CACHE_CONTROL));
   }
 }

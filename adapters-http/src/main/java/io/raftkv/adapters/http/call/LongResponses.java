@@ -2,7 +2,9 @@ package io.raftkv.adapters.http.call;
 
 import io.raftkv.adapters.http.message.Json;
 import io.raftkv.adapters.http.message.RequestException;
+import io.raftkv.adapters.http.message.ValueEncoding;
 import io.raftkv.application.problem.Problems;
+import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
@@ -20,7 +22,12 @@ public final class LongResponses {
    */
   public static void json(HttpCall call, long bytes, Json.Fields fields) {
     reserve(call, bytes);
-    call.send(200, HttpCall.JSON, Json.object(Math.toIntExact(bytes), fields));
+    ByteBuffer json =
+        Json.object(Math.toIntExact(bytes), ValueEncoding.of(call.query()).applyTo(fields));
+    if (json.remaining() > bytes) { // escaped text can be longer than base64
+      call.reservation().force(json.remaining());
+    }
+    call.send(200, HttpCall.JSON, json);
   }
 
   /** Responds 200 with a JSON array in the same way. The callback writes its elements. */
@@ -29,7 +36,12 @@ public final class LongResponses {
     call.send(200, HttpCall.JSON, Json.array(Math.toIntExact(bytes), elements));
   }
 
-  private static void reserve(HttpCall call, long bytes) {
+  /**
+   * Reserves memory for the work on a response.
+   *
+   * @throws RequestException 503 if it is taken
+   */
+  public static void reserve(HttpCall call, long bytes) {
     if (!call.reservation().tryReserve(bytes)) {
       throw noMemory();
     }

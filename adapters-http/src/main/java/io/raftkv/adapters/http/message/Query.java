@@ -4,6 +4,7 @@ import io.raftkv.application.syntax.DidYouMean;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -84,6 +85,7 @@ public final class Query {
                 + (known.isEmpty() ? " has no parameters" : " has " + String.join(", ", names)));
       }
     }
+    var _ = ValueEncoding.of(this); // a write must not be applied before its response fails
   }
 
   /** Returns the value, possibly empty, or null if the parameter is missing. */
@@ -97,12 +99,12 @@ public final class Query {
   }
 
   /**
-   * Returns whether the parameter is {@code true} or 1. A missing parameter is false.
+   * Returns whether the parameter is {@code true}, in any case, or 1. A missing parameter is false.
    *
    * @throws RequestException 400 {@code invalid_query} for any other text than true, false, 1 and 0
    */
   public boolean flag(String name) {
-    String value = text(name);
+    String value = text(name).toLowerCase(Locale.ROOT); // Python writes True
     return switch (value) {
       case "true", "1" -> true;
       case "", "false", "0" -> false;

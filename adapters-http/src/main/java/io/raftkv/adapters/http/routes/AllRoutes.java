@@ -4,6 +4,7 @@ import io.raftkv.adapters.http.call.Route;
 import io.raftkv.adapters.http.call.Routes;
 import io.raftkv.adapters.http.call.Rule;
 import io.raftkv.adapters.http.console.ConsoleRoutes;
+import io.raftkv.adapters.http.message.ValueEncoding;
 import io.raftkv.adapters.http.options.HttpOptions;
 import io.raftkv.adapters.http.routes.admin.AdminRoutes;
 import io.raftkv.adapters.http.routes.admin.ClusterChangeRoutes;
@@ -146,7 +147,8 @@ public final class AllRoutes {
                     Methods.POST,
                     Rule.WRITE_KEYS,
                     "compare, then apply one of two lists of operations",
-                    new TxnRoute(deadlines)::post))
+                    new TxnRoute(deadlines)::post,
+                    ValueEncoding.PARAMETER))
         .add(
             Route.at("/watch")
                 .longLived()
@@ -211,12 +213,18 @@ public final class AllRoutes {
                 "show who holds a lock and who waits for it",
                 LockRoutes::show,
                 LockRoutes.SHOW_PARAMETERS)
-            .on(Methods.POST, Rule.WRITE_KEYS, "acquire a lock", LockRoutes::acquire)
+            .on(
+                Methods.POST,
+                Rule.WRITE_KEYS,
+                "acquire a lock",
+                LockRoutes::acquire,
+                ValueEncoding.PARAMETER)
             .on(
                 Methods.PUT,
                 Rule.WRITE_KEYS,
                 "change the value that the holder of a lock shows",
-                LockRoutes::proclaim)
+                LockRoutes::proclaim,
+                ValueEncoding.PARAMETER)
             .on(
                 Methods.DELETE,
                 Rule.WRITE_KEYS,

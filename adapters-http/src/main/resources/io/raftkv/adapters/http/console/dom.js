@@ -12,6 +12,8 @@ const PROPERTIES = new Set(['value', 'checked']);
 const ICONS = {
   overview: 'M2 9.5h3l1.5-5 3 8 1.5-5h3',
   keys: 'M2.5 4.5h4l1.5 2h5.5v6h-11z',
+  undo: 'M6 3.5 3 6.5l3 3M3 6.5h6.5a3.2 3.2 0 0 1 0 6.4H7',
+  usage: 'M2.5 2.5h11v11h-11zM9 2.5v11M9 8.5h4.5',
   leases: 'M8 2.5a5.5 5.5 0 1 0 0 11 5.5 5.5 0 0 0 0-11ZM8 5v3.2l2.2 1.3',
   locks: 'M3.5 7h9v6.5h-9zM5.5 7V5a2.5 2.5 0 0 1 5 0v2M8 9.5V11',
   watch: 'M1.5 8S4 3.5 8 3.5 14.5 8 14.5 8 12 12.5 8 12.5 1.5 8 1.5 8ZM8 6.2a1.8 1.8 0 1 0 0 3.6 1.8 1.8 0 0 0 0-3.6Z',

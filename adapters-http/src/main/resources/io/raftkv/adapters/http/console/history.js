@@ -98,7 +98,7 @@ export class Past {
 
   #item(event, oldestRevision, entry) {
     const facts = [`revision ${count(event.revision)}`, event.version && size(event.size),
-      event.time && zonedTime(event.time), event.author && `by ${event.author}`];
+      event.time && zonedTime(event.time), event.author && `by ${event.author}`, event.api_key && `with the API key ${event.api_key}`];
     const words = [`${KINDS[event.kind] ?? `Version ${count(event.version)}`} `,
       el('small', {}, facts.filter(Boolean).join(', '))];
     if (!event.version || event.revision === entry.revision) {

@@ -1,7 +1,7 @@
 // Checks the records of a file against the server, and writes them in requests that it takes.
 
 import { ask, json } from './api.js';
-import { asLatin1, fromText, toBase64 } from './bytes.js';
+import { asLatin1, equal, fromText, toBase64 } from './bytes.js';
 import { count } from './format.js';
 import { nameBytes } from './names.js';
 import { BadLine, bytesOf } from './records.js';
@@ -11,6 +11,11 @@ const BATCH_KEYS = 500;
 const BATCH_BYTES = 256 * 1024;
 const FRAME_BYTES = '{"operations":[]}'.length;
 const PAGE = 10_000;
+
+/** The most keys whose values are compared, how many at once, and the most bytes of old values to keep. */
+const COMPARED_MAX = 5_000;
+const COMPARED_AT_ONCE = 6;
+const OLD_BYTES_MAX = 16 * 1024 * 1024;
 
 /**
  * Returns {records, requests}, or throws BadLine for the first record that the server would refuse.
@@ -23,6 +28,28 @@ export async function plan(records, prefix, signal) {
   const existing = await existingKeys(records.filter(isListable), signal);
   records.forEach((record) => (record.exists = isListable(record) ? existing.has(record.key) : null));
   return { records, requests: requestsFor(records, limits) };
+}
+
+/** Tells each record whose key exists whether it isUnchanged, and otherwise its old value. */
+export async function compare(records, signal) {
+  const waiting = records.filter(({ exists }) => exists).slice(0, COMPARED_MAX).reverse();
+  let room = OLD_BYTES_MAX;
+  const read = async () => {
+    for (let record = waiting.pop(); record !== undefined; record = waiting.pop()) {
+      try {
+        const old = new Uint8Array(await (await ask('GET', 'keys/{key}', { key: record.key, signal })).arrayBuffer());
+        record.isUnchanged = equal(old, bytesOf(record.fields, 'value'));
+        room -= record.isUnchanged ? 0 : old.length;
+        record.old = record.isUnchanged || room < 0 ? undefined : old;
+      } catch (fault) {
+        if (fault.status !== 404) {
+          throw fault;
+        }
+        record.exists = false;
+      }
+    }
+  };
+  await Promise.all(Array.from({ length: COMPARED_AT_ONCE }, read));
 }
 
 function check(record, prefix, limits) {

@@ -1,12 +1,14 @@
-// The page that imports a file of kvcli export: it checks the file, shows the effect, and asks.
+// The page that imports a file: it checks the file, shows the effect, and asks.
 
 import { isLeft } from './api.js';
+import { isExport, parseConfiguration } from './configuration.js';
 import { field, tell } from './dialogs.js';
+import { difference } from './diff.js';
 import { button, el, icon, keyText, linkTo, refill } from './dom.js';
 import { bytes as size, count, many } from './format.js';
-import { plan, send } from './import-plan.js';
+import { compare, plan, send } from './import-plan.js';
 import { trail } from './keys.js';
-import { BadLine, parse } from './records.js';
+import { BadLine, bytesOf, parse } from './records.js';
 import { keep } from './unsaved.js';
 
 /** The most keys in each list of the preview, and the most characters of a key in a message. */
@@ -20,7 +22,8 @@ export function importPage(main, parameters, signal) {
   const preview = el('div', {});
   const chooser = field({
     name: 'file', label: 'File', type: 'file', change: check,
-    hint: 'A file from Export or from kvcli export. Its keys keep their whole names, and times to live start again.',
+    hint: 'The keys of .properties, .env, YAML, JSON or Consul\'s export go into this folder. '
+      + 'Those of a file from Export keep their whole names, and times to live start again.',
   });
   const input = chooser.querySelector('input');
 
@@ -33,12 +36,17 @@ export function importPage(main, parameters, signal) {
     refill(preview);
     refill(outcome, el('p', { class: 'quiet' }, 'Checking the file…'));
     try {
-      const records = await parse(file);
+      const wasExported = await isExport(file);
+      const { records, losses = [] } = wasExported ? { records: await parse(file) } : await parseConfiguration(file, prefix, signal);
       if (records.length === 0) {
         throw new Error('The file has no keys.');
       }
       const planned = await plan(records, prefix, signal);
-      refill(outcome, el('p', {}, keyText(file.name), ' is sound. Nothing is written yet.'));
+      if (!wasExported) {
+        await compare(records, signal);
+      }
+      refill(outcome, el('p', {}, keyText(file.name), ' is sound. Nothing is written yet.'),
+        losses.map((loss) => el('p', { class: 'note' }, loss)));
       new Import(planned, prefix, signal, { input, outcome, preview }).ask();
     } catch (fault) {
       if (!isLeft(fault)) {
@@ -67,8 +75,9 @@ function list(title, records) {
   const more = records.length - LISTED_MAX;
   return records.length > 0 && el('section', { 'aria-label': title }, el('h2', {}, title),
     el('div', { class: 'card' },
-      el('ul', { class: 'rows short', tabindex: 0, 'aria-label': title }, records.slice(0, LISTED_MAX).map(({ key, valueBytes }) =>
-        el('li', {}, el('div', {}, icon('key'), keyText(key), el('small', {}, size(valueBytes)))))),
+      el('ul', { class: 'rows short', tabindex: 0, 'aria-label': title }, records.slice(0, LISTED_MAX).map(({ key, valueBytes, old, fields }) =>
+        el('li', {}, el('div', {}, icon('key'), keyText(key), el('small', {}, size(valueBytes))),
+          old !== undefined && difference(old, bytesOf(fields, 'value'))))),
       more > 0 && el('p', { class: 'end' }, `and ${count(more)} more`)));
 }
 
@@ -92,11 +101,14 @@ class Import {
   }
 
   ask() {
-    const [existing, fresh, hidden] = [true, false, null].map((exists) => this.#records.filter((record) => record.exists === exists));
+    const changing = this.#records.filter((record) => !record.isUnchanged);
+    const unchanged = this.#records.length - changing.length;
+    const [existing, fresh, hidden] = [true, false, null].map((exists) => changing.filter((record) => record.exists === exists));
     const fact = (words, value) => el('div', {}, el('dt', {}, words), el('dd', {}, value));
     refill(this.#page.preview,
       el('dl', { class: 'facts' },
         fact('To create', count(fresh.length)), fact('To overwrite', count(existing.length)),
+        unchanged > 0 && fact('Unchanged', count(unchanged)),
         hidden.length > 0 && fact('To create or overwrite', count(hidden.length)),
         fact('Size of the values', size(this.#records.reduce((sum, record) => sum + record.valueBytes, 0)))),
       el('div', { class: 'actions' },

@@ -55,7 +55,7 @@ export function keysPage(main, parameters, signal) {
     prefix !== '' && trail(parent(prefix)),
     el('div', { class: 'head' }, el('h1', {}, prefix === '' ? 'Keys' : keyText(lastStep(prefix))),
       exporting,
-      el('a', { class: 'button', href: linkTo('usage', { prefix }) }, 'Sizes'),
+      el('a', { class: 'button', href: linkTo('usage', { prefix }) }, 'Sizes…'),
       el('a', { class: 'button', href: linkTo('undo', { prefix }) }, 'Changes…'),
       may('write') && el('a', { class: 'button', href: linkTo('import', { prefix }) }, 'Import…'),
       prefix.endsWith('/') && may('write')

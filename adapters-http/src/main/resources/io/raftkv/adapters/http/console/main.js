@@ -31,8 +31,8 @@ const PAGES = {
   key: { make: keyPage, under: 'keys' },
   'new-key': { make: newKeyPage, under: 'keys' },
   import: { make: importPage, under: 'keys' },
-  undo: { make: undoPage, under: 'keys' },
-  usage: { make: usagePage, under: 'keys' },
+  undo: { make: undoPage, under: 'undo' },
+  usage: { make: usagePage, under: 'usage' },
   leases: { make: leasesPage, under: 'leases' },
   lease: { make: leasePage, under: 'leases' },
   locks: { make: locksPage, under: 'locks' },
@@ -43,8 +43,8 @@ const PAGES = {
 };
 
 const MENU = [
-  ['overview', 'Overview'], ['keys', 'Keys'], ['leases', 'Leases'], ['locks', 'Locks'],
-  ['watch', 'Watch'], ['top', 'Load'], ['access', 'Access'],
+  ['overview', 'Overview'], ['keys', 'Keys'], ['undo', 'Changes'], ['usage', 'Sizes'], ['leases', 'Leases'],
+  ['locks', 'Locks'], ['watch', 'Watch'], ['top', 'Load'], ['access', 'Access'],
 ];
 const THEMES = ['light', 'dark'];
 const RETRY_MILLIS = 2_000;

@@ -7,8 +7,9 @@ import { zonedTime } from './moment.js';
 import { frame } from './table.js';
 
 /**
- * @typedef {{time: string, author: string | null, written: number, deleted: number, expired: number,
- *     bulk_delete: boolean, key: string, before: string, steps: number}} Change
+ * @typedef {{id: string, time: string, author: string | null, api_key?: string, written: number,
+ *     deleted: number, expired: number, bulk_delete: boolean, key: string, before: string, ids: string[]}} Change
+ * @typedef {{compare: (before: string) => void, undo: (change: Change) => void}} Actions
  */
 
 const COLUMNS = ['Time', 'Author', 'Keys', 'First key'];
@@ -23,6 +24,11 @@ const STEP_PAUSE_MILLIS = 1000;
 /** @type {(method: string, path: string, options: object) => Promise<any>} */
 const request = json;
 
+/** @param {Change} change */
+function authorOf({ author, api_key: apiKey }) {
+  return apiKey === undefined ? author ?? '–' : `${author}/${apiKey}`;
+}
+
 /** Reads changes, and joins the steps of each deletion. A deletion waits until its first step is known. */
 class Listing {
   #query;
@@ -30,7 +36,7 @@ class Listing {
   #reached = Infinity;
   /** @type {Change[]} */
   #waiting = [];
-  /** @type {Map<string | null, Change>} */
+  /** @type {Map<string, Change>} */
   #deletionsByAuthor = new Map();
 
   /** @param {{prefix: string, min_keys: number}} query */
@@ -63,7 +69,7 @@ class Listing {
   async #read(signal) {
     const page = await request('GET', 'changes', { query: { ...this.#query, limit: 0, cursor: this.#cursor }, signal });
     for (const change of page.changes) {
-      this.#add({ ...change, steps: 1 });
+      this.#add({ ...change, ids: [change.id] });
     }
     this.#cursor = page.next_cursor;
     this.#reached = page.has_more ? this.#reached : -Infinity;
@@ -73,13 +79,14 @@ class Listing {
   #add(change) {
     this.#reached = Date.parse(change.time);
     if (change.bulk_delete) {
-      const later = this.#deletionsByAuthor.get(change.author);
+      const later = this.#deletionsByAuthor.get(authorOf(change));
       if (later && this.#isOpen(later)) {
+        later.ids.push(change.id);
         Object.assign(later, change,
-          { deleted: later.deleted + change.deleted, expired: later.expired + change.expired, steps: later.steps + 1 });
+          { deleted: later.deleted + change.deleted, expired: later.expired + change.expired, ids: later.ids });
         return;
       }
-      this.#deletionsByAuthor.set(change.author, change);
+      this.#deletionsByAuthor.set(authorOf(change), change);
     }
     this.#waiting.push(change);
   }
@@ -93,9 +100,10 @@ class Listing {
 /**
  * Returns the section, and a function that fills it with the changes of a folder.
  * @param {(prefix: string, before: string) => void} compare shows the diff against an earlier state
+ * @param {(prefix: string, change: Change) => void} undo shows what one change has done
  * @param {AbortSignal} signal
  */
-export function recentSection(compare, signal) {
+export function recentSection(compare, undo, signal) {
   let folder = '';
   let shown = new AbortController();
   const size = el('select', { id: 'recent-size', change: () => show(folder) },
@@ -110,7 +118,8 @@ export function recentSection(compare, signal) {
     shown = new AbortController();
     const wanted = AbortSignal.any([signal, shown.signal]);
     const listing = new Listing({ prefix, min_keys: Number(size.value) });
-    refill(table, tableOf(listing, (before) => compare(prefix, before), wanted));
+    refill(table, tableOf(listing,
+      { compare: (before) => compare(prefix, before), undo: (change) => undo(prefix, change) }, wanted));
     request('GET', 'stats', { signal: wanted }).then(
       ({ history_since: since }) => refill(reach, since && `The history reaches back to ${zonedTime(since)}.`),
       () => refill(reach)); // the table reports a server that fails
@@ -124,10 +133,10 @@ export function recentSection(compare, signal) {
 
 /**
  * @param {Listing} listing
- * @param {(before: string) => void} compare
+ * @param {Actions} actions
  * @param {AbortSignal} signal
  */
-function tableOf(listing, compare, signal) {
+function tableOf(listing, actions, signal) {
   const rows = el('tbody', {});
   const end = el('div', { class: 'end', role: 'status' });
 
@@ -135,7 +144,7 @@ function tableOf(listing, compare, signal) {
     refill(end, 'Reading…');
     try {
       for await (const change of listing.next(signal)) {
-        rows.append(rowOf(change, compare));
+        rows.append(rowOf(change, actions));
       }
       refill(end, listing.hasMore ? button('Show earlier ones', more, { look: 'small' })
         : `The history has no ${rows.hasChildNodes() ? 'earlier' : 'such'} changes.`);
@@ -150,15 +159,17 @@ function tableOf(listing, compare, signal) {
 
 /**
  * @param {Change} change
- * @param {(before: string) => void} compare
+ * @param {Actions} actions
  */
-function rowOf({ time, author, written, deleted, expired, steps, key, before }, compare) {
+function rowOf(change, { compare, undo }) {
+  const { time, written, deleted, expired, ids, key, before } = change;
   const counts = Object.entries({ written, deleted, expired })
     .filter(([, keys]) => keys > 0).map(([kind, keys]) => `${count(keys)} ${kind}`);
   return named(el('tr', {},
     el('td', {}, zonedTime(time)),
-    el('td', {}, author ?? '–'),
-    el('td', {}, counts.join(', '), steps > 1 && ` in ${count(steps)} steps`),
+    el('td', {}, authorOf(change)),
+    el('td', {}, counts.join(', '), ids.length > 1 && ` in ${count(ids.length)} steps`),
     el('td', {}, keyText(key)),
-    el('td', {}, button('Compare with before', () => compare(before), { look: 'small' }))), COLUMNS);
+    el('td', {}, button('Compare with before', () => compare(before), { look: 'small' }), ' ',
+      button('Undo only this…', () => undo(change), { look: 'small' }))), COLUMNS);
 }

@@ -17,13 +17,14 @@ const TTL_MILLIS_MAX = 9_223_372_036_854;
 const LINE_FEED = 10;
 const LINE_DECODER = new TextDecoder('utf-8', { fatal: true }); // drops a byte order mark
 
-/** Returns the line for a key from a watch, in UTF-8. */
-export function lineOf({ key, key_base64: keyBase64, value, value_base64: valueBase64, ttl }) {
+/** Returns the line for a key from a watch, in UTF-8. A key with a lease lives no longer than that would. */
+export function lineOf({ key, key_base64: keyBase64, value, value_base64: valueBase64, ttl }, leaseMillis = Infinity) {
+  const millis = Math.min(ttl ? Math.max(1, durationMillis(ttl)) : Infinity, leaseMillis);
   return fromText(`${JSON.stringify({
     ...(keyBase64 === undefined ? { key } : { key_base64: keyBase64 }),
     value,
     value_base64: valueBase64,
-    ttl: ttl && Math.max(1, durationMillis(ttl)),
+    ttl: millis === Infinity ? undefined : millis,
   })}\n`);
 }
 

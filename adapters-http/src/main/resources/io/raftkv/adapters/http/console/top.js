@@ -105,9 +105,10 @@ function slow(row) {
 }
 
 /** @param {Row} row */
-function client({ user, address, port }) {
+function client({ user, api_key: apiKey, address, port }) {
   const host = address.includes(':') ? `[${address}]` : address;
-  return keyText((user === undefined ? '' : `${user}@`) + (port === undefined ? address : `${host}:${port}`));
+  const who = apiKey === undefined ? user : `${user}/${apiKey}`;
+  return keyText((user === undefined ? '' : `${who}@`) + (port === undefined ? address : `${host}:${port}`));
 }
 
 /** @param {Row} row */

@@ -1,11 +1,13 @@
-// The page that compares a folder with its past, and reverts it.
+// The page that compares a folder with its past, reverts it, and undoes single changes.
 
 import { json } from './api.js';
+import { fromBase64 } from './bytes.js';
 import { confirm, field, valuesOf } from './dialogs.js';
+import { difference } from './diff.js';
 import { button, el, keyText, linkTo, refill } from './dom.js';
 import { count, many } from './format.js';
 import { trail } from './keys.js';
-import { pastOf, pastText } from './moment.js';
+import { pastOf, pastText, zonedTime } from './moment.js';
 import { fromField, toField } from './names.js';
 import { deletePlan, planOwner, savedPlans, savePlan, sendPages } from './plans.js';
 import { recentSection } from './recent.js';
@@ -13,11 +15,14 @@ import { may } from './session.js';
 
 const ROWS_MAX = 200;
 
+/** The number of keys of an undo whose values are shown. */
+const DIFFS_MAX = 20;
+
 /** The longest plan, as JSON. It has the old values, because the history may lose them meanwhile. */
 const PLAN_CHARS_MAX = 64 << 20;
 
 const OBSTACLES = {
-  changed: 'it has changed since the comparison',
+  changed: 'it has changed again since, so it stays',
   lease_ended: 'its lease has ended',
   expired: 'its time to live is over',
   forbidden: 'you may not write it',
@@ -32,11 +37,11 @@ export function undoPage(main, parameters, signal) {
   const prefix = parameters.get('prefix') ?? '';
   const result = el('section', { 'aria-label': 'Result', 'aria-live': 'polite', tabindex: -1 });
   const unfinished = el('div', {});
-  const recent = recentSection(compareWith, signal);
+  const recent = recentSection(compareWith, undo, signal);
   const showRecent = () => recent.show(fromField(valuesOf(form).prefix));
   const view = { result, unfinished, showRecent };
   const go = el('button', { class: 'button main' }, 'Compare');
-  const form = el('form', { submit },
+  const form = el('form', { submit, input: withdraw },
     field({ name: 'prefix', label: 'Folder', value: toField(prefix), change: showRecent,
       hint: 'It may have been deleted. Empty means all keys.' }),
     field({ name: 'since', label: 'Since', value: '10m', required: true,
@@ -56,18 +61,45 @@ export function undoPage(main, parameters, signal) {
     result.focus();
   }
 
-  async function submit(event) {
+  /** A plan must do what the form shows, so any input ends it. */
+  function withdraw() {
+    comparing.abort();
+    go.disabled = false;
+    refill(result);
+  }
+
+  function undo(folder, { ids, time }) {
+    result.focus();
+    preview(async (wanted) => {
+      const plan = await compare(folder, ids.map((change) => ({ prefix: folder, change })), wanted);
+      const when = `before the change of ${zonedTime(time)}`;
+      return { ...plan, when, heading: `The change of ${zonedTime(time)}`, question: 'Undo this change?',
+        verb: 'Undo…', others: 'Later changes are kept.' };
+    });
+  }
+
+  function submit(event) {
     event.preventDefault();
+    const given = valuesOf(form);
+    preview(async (wanted) => {
+      const past = pastOf(given.since.trim(), Date.parse((await json('GET', 'time')).time));
+      const query = { prefix: fromField(given.prefix), keep_created: given.keep, ...past };
+      const when = pastText(query);
+      return { ...await compare(query.prefix, [query], wanted), when, heading: `Since ${when}`, question: `Revert to ${when}?`,
+        verb: 'Revert…', others: `Keys that were created since are ${given.keep === 'true' ? 'kept' : 'reverted too'}.` };
+    });
+  }
+
+  async function preview(makePlan) {
     comparing.abort();
     comparing = new AbortController();
     const wanted = AbortSignal.any([signal, comparing.signal]);
-    const given = valuesOf(form);
     go.disabled = true;
     refill(result, el('p', {}, 'Comparing…'));
     try {
-      const past = pastOf(given.since.trim(), Date.parse((await json('GET', 'time')).time));
-      const query = { prefix: fromField(given.prefix), keep_created: given.keep, ...past };
-      showPlan(view, await compare(query, wanted));
+      const plan = await makePlan(wanted);
+      wanted.throwIfAborted();
+      showPlan(view, plan);
     } catch (fault) {
       if (wanted.aborted) {
         return;
@@ -85,51 +117,59 @@ export function undoPage(main, parameters, signal) {
   return 'Changes';
 }
 
-/** Reads the whole diff. Its pages are null if the user cannot revert it here. */
-async function compare(query, signal) {
-  const plan = { query, pages: may('write') ? [] : null, shown: [], deleted: 0, changed: 0, created: 0 };
+/** Reads the whole diff of each query. Its pages are null if the user cannot revert it here. */
+async function compare(prefix, queries, signal) {
+  const plan = { prefix, pages: may('write') ? [] : null, removed: [], conflicts: [], rest: [], deleted: 0, changed: 0, created: 0 };
   plan.owner = plan.pages && await planOwner();
   let chars = 0;
-  let cursor = '';
-  do {
-    const page = await json('GET', 'diff', { query: { ...query, cursor, values: plan.pages !== null }, signal });
-    for (const { key, kind, obstacle } of page.changes) {
-      plan[kind] += 1;
-      if (plan.shown.length < ROWS_MAX) {
-        plan.shown.push({ key, kind, obstacle });
-      }
-    }
-    chars += JSON.stringify(page.changes).length;
-    plan.pages = chars > PLAN_CHARS_MAX ? null : plan.pages;
-    plan.pages?.push(page.changes);
-    cursor = page.next_cursor;
-  } while (cursor);
+  for (const query of queries) {
+    let cursor = '';
+    do {
+      const values = plan.pages !== null || ('change' in query && plan.rest.length < DIFFS_MAX);
+      const page = await json('GET', 'diff', { query: { ...query, cursor, values }, signal });
+      page.changes.forEach((change) => note(plan, change));
+      const changes = page.changes.map((change) => ({ ...change, new: undefined }));
+      chars += JSON.stringify(changes).length;
+      plan.pages = chars > PLAN_CHARS_MAX ? null : plan.pages;
+      plan.pages?.push(changes);
+      cursor = page.next_cursor;
+    } while (cursor);
+  }
   return plan;
+}
+
+/** Counts a change, and keeps it for the list that it belongs to. */
+function note(plan, change) {
+  const { key, kind, obstacle } = change;
+  const rows = obstacle ? plan.conflicts : (kind === 'created' ? plan.removed : plan.rest);
+  plan[kind] += 1;
+  if (rows.length < ROWS_MAX) {
+    rows.push(rows.length < DIFFS_MAX && !obstacle && 'new' in change ? change : { key, kind, obstacle });
+  }
 }
 
 function showPlan(view, plan) {
   let saved = null;
-  const when = pastText(plan.query);
   const total = plan.deleted + plan.changed + plan.created;
   const summary = `${count(plan.deleted)} deleted, ${count(plan.changed)} changed, ${count(plan.created)} created`;
   const ask = () => confirm({
-    title: `Revert to ${when}?`,
-    text: [plan.query.prefix === '' ? 'All keys' : keyText(plan.query.prefix),
-      `: ${summary}. Keys that were created since are ${plan.query.keep_created === 'true' ? 'kept' : 'reverted too'}.`,
-      ` Keys that have changed since the comparison are left alone.`],
+    title: plan.question,
+    text: [plan.prefix === '' ? 'All keys' : keyText(plan.prefix), `: ${summary}. ${plan.others}`,
+      plan.removed.length > 0 && ' The created keys will be deleted.',
+      ' Keys that have changed since the comparison are left alone.'],
     yes: 'Write the old values',
     danger: true,
     act: async () => {
-      saved ??= await savePlan(plan.owner, plan.query.prefix, when, plan.pages.filter((page) => page.length > 0));
+      saved ??= await savePlan(plan.owner, plan.prefix, plan.when, plan.pages.filter((page) => page.length > 0));
       await revert(view, saved);
     },
   });
   refill(view.result,
-    el('div', { class: 'head' }, el('h2', {}, `Since ${when}: ${summary}`),
-      total > 0 && plan.pages !== null && button('Revert…', ask, { look: 'danger' })),
+    el('div', { class: 'head' }, el('h2', {}, `${plan.heading}: ${summary}`),
+      total > 0 && plan.pages !== null && button(plan.verb, ask, { look: 'danger' })),
     plan.pages === null && may('write')
-      && el('p', { class: 'note' }, 'The old values are too large for the console. Use kvcli revert.'),
-    rows(plan.shown, total));
+      && el('p', { class: 'note' }, 'The old values are too large for the console. Use kvcli revert or kvcli undo.'),
+    rows([...plan.removed, ...plan.conflicts, ...plan.rest], total));
 }
 
 async function showUnfinished(view) {
@@ -185,9 +225,16 @@ async function revert(view, plan) {
 
 function rows(changes, total) {
   return total > 0 && el('div', { class: 'card' },
-    el('ul', { class: 'rows' }, changes.map(({ key, kind, obstacle }) => el('li', {},
-      el('a', { href: linkTo('key', { key }) }, keyText(key),
-        el('small', {}, [kind, OBSTACLES[obstacle]].filter(Boolean).join('; ')))))),
+    el('ul', { class: 'rows' }, changes.map(row)),
     total > changes.length
-      && el('div', { class: 'end' }, `${count(total - changes.length)} more. kvcli diff lists all.`));
+      && el('div', { class: 'end' }, `${count(total - changes.length)} more. kvcli diff and kvcli undo --dry-run list all.`));
+}
+
+function row(change) {
+  const { key, kind, obstacle } = change;
+  const effect = OBSTACLES[obstacle] ?? (kind === 'created' && 'will be deleted');
+  const bytes = (version) => fromBase64(version?.value_base64 ?? '');
+  return el('li', {},
+    el('a', { href: linkTo('key', { key }) }, keyText(key), el('small', {}, [kind, effect].filter(Boolean).join('; '))),
+    'new' in change && difference(bytes(change.new), bytes(change.old)));
 }

@@ -46,6 +46,7 @@ final class RulesTest extends LockedTestCase {
       WRITE  POST /txn
       WRITE  GET /import
       WRITE  POST /import
+      WRITE  POST /import/parse
       READ   GET /changes
       READ   GET /usage
       READ   GET /history/{key}

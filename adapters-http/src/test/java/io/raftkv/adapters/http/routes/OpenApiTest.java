@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkv.adapters.http.LockedTestCase;
 import io.raftkv.adapters.http.RawHttp;
 import io.raftkv.adapters.http.ServedStore;
@@ -11,7 +12,13 @@ import io.raftkv.adapters.http.call.Route;
 import io.raftkv.adapters.http.call.Rule;
 import io.raftkv.adapters.http.routes.watch.WatchRoute;
 import io.raftkv.application.api.admin.Cluster;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.URI;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -205,7 +212,7 @@ final class OpenApiTest extends LockedTestCase {
         }) {
       String target =
           path.equals("/keys")
-              ? "/keys?values=true&count=true&revision=1&delimiter=/"
+              ? "/keys?values=true&value_encoding=text&count=true&revision=1&delimiter=/"
               : path.replace("{key}", "k").replace("{id}", "ab");
       RawHttp.Response response = get(target, AS_ADMIN);
       assertEquals(200, response.status(), path);
@@ -221,6 +228,33 @@ final class OpenApiTest extends LockedTestCase {
               .path("schema");
       assertTrue(schema.isObject(), path);
       check(document, path, schema, json(response));
+    }
+  }
+
+  @Test
+  void eventsMatchTheirSchemas() throws IOException {
+    JsonNode document = document();
+    assertEquals(201, put("/keys/k", "old", AS_ADMIN).status());
+    assertEquals(201, put("/keys/k?ttl=1h", "new", AS_ADMIN).status());
+    URI watch =
+        URI.create(
+            "http://127.0.0.1:"
+                + server.endpoint.address().getPort()
+                + "/watch?previous=true&start_revision=1");
+    URLConnection connection = watch.toURL().openConnection();
+    connection.setRequestProperty("X-API-Key", ADMIN_KEY);
+    try (var lines =
+        new BufferedReader(
+            new InputStreamReader(connection.getInputStream(), StandardCharsets.UTF_8))) {
+      Iterator<String> data = lines.lines().filter(line -> line.startsWith("data: ")).iterator();
+      for (String name : List.of("WatchPosition", "WatchChange", "WatchChange", "WatchError")) {
+        if (name.equals("WatchError")) {
+          server.stopWatches();
+        }
+        JsonNode schema = document.at("/components/schemas/" + name);
+        assertTrue(schema.has("required"), name);
+        check(document, name, schema, new ObjectMapper().readTree(data.next().substring(6)));
+      }
     }
   }
 

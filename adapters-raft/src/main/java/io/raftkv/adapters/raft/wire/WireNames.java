@@ -12,6 +12,7 @@ import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.application.api.kv.RangeDeletionReply;
 import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.application.api.kv.ReadReply;
+import io.raftkv.application.api.kv.RevisionReply;
 import io.raftkv.application.api.kv.SizesReply;
 import io.raftkv.application.api.kv.Transaction;
 import io.raftkv.application.api.kv.TxnReply;
@@ -226,6 +227,9 @@ final class WireNames {
           entry(KvRequest.ListChanges.class, "ListChanges"),
           entry(ChangesReply.Rows.class, "Rows"),
           entry(ShardResponse.ChangesListed.class, "ChangesListed"),
+          entry(KvRequest.ReadRevision.class, "ReadRevision"),
+          entry(RevisionReply.Part.class, "RevisionPart"),
+          entry(ShardResponse.RevisionRead.class, "RevisionRead"),
           entry(KvRequest.ListSizes.class, "ListSizes"),
           entry(SizesReply.Current.class, "CurrentSizes"),
           entry(SizesReply.Past.class, "PastSizes"),

@@ -313,13 +313,28 @@ public final class SnapshotFolder {
   public Stored writeSeed(
       StateSource state, SnapshotHeader header, List<Changes> history, Step beforeNamed)
       throws IOException {
+    return writeSeed(
+        header, out -> SnapshotWriter.write(state, header, List.of(), history, out), beforeNamed);
+  }
+
+  /** Works as {@link #writeSeed}, for a state whose history has blocks. */
+  public Stored writeSeedWithBlocks(StateImage state, SnapshotHeader header) throws IOException {
+    return writeSeed(header, out -> SnapshotWriter.write(state, header, List.of(), out), () -> {});
+  }
+
+  private interface SeedWriter {
+    SnapshotWriter.Size write(OutputStream out) throws IOException;
+  }
+
+  private Stored writeSeed(SnapshotHeader header, SeedWriter writer, Step beforeNamed)
+      throws IOException {
     removeUnfinished();
     Stored stored = storedAs(header);
     String temporary = stored.name() + TEMPORARY;
     AtomicReplace.Content verified =
         file -> {
           try (OutputStream out = writing(file)) {
-            var _ = SnapshotWriter.write(state, header, List.of(), history, out);
+            var _ = writer.write(out);
           }
           file.sync();
           readBack(temporary, header);

@@ -168,7 +168,15 @@ public final class GroupValues implements ValueLog {
   }
 
   @Override
+  public long diskShortage() {
+    return environment.diskShortage;
+  }
+
+  @Override
   public void markFiles() throws IOException {
+    if (parts == null) {
+      return; // all values lie in the heap
+    }
     Parts open = parts();
     if (!environment.pinned.isEmpty()) { // later readers cannot pin what is compacted now
       throw new IOException("a client still reads a snapshot or a hash of all values");
@@ -185,18 +193,20 @@ public final class GroupValues implements ValueLog {
 
   @Override
   public int markedFiles() {
-    return parts().files().marked().size();
+    return parts == null ? 0 : parts().files().marked().size();
   }
 
   @Override
   public int unerasedFiles() {
-    return parts().files().unerasedFiles();
+    return parts == null ? 0 : parts().files().unerasedFiles();
   }
 
   @Override
   public void unmarkFiles() {
-    ValueFiles files = parts().files();
-    files.marked().forEach(files::unmark);
+    if (parts != null) {
+      ValueFiles files = parts().files();
+      files.marked().forEach(files::unmark);
+    }
   }
 
   /** Returns the bytes of all values that were added since the start. */

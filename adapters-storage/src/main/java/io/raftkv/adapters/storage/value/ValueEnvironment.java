@@ -37,6 +37,7 @@ public final class ValueEnvironment {
   final Map<Object, List<StoredValue>> pinned = new ConcurrentHashMap<>();
 
   volatile boolean isDiskLow;
+  volatile long diskShortage;
   private final ValueScrubber scrubber = new ValueScrubber();
   private final ValueRepairer repairer = new ValueRepairer();
 
@@ -89,6 +90,11 @@ public final class ValueEnvironment {
   /** Sets whether the rest of the disk is reserved for deletions. */
   public void setDiskLow(boolean isLow) {
     isDiskLow = isLow;
+  }
+
+  /** Sets how many bytes should be freed, so that writes go on or resume. */
+  public void setDiskShortage(long bytes) {
+    diskShortage = bytes;
   }
 
   /** Returns the length of all value files, with history and garbage. */

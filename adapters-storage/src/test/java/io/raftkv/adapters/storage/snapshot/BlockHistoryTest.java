@@ -2,6 +2,7 @@ package io.raftkv.adapters.storage.snapshot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,7 +14,9 @@ import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.history.ChangeHistory;
 import io.raftkv.domain.history.DamagedHistoryException;
+import io.raftkv.domain.history.EarlyEnd;
 import io.raftkv.domain.history.HistoryPart;
 import io.raftkv.domain.history.HistoryRepair;
 import io.raftkv.domain.history.Mark;
@@ -330,5 +333,21 @@ final class BlockHistoryTest {
 
     assertTrue(state.forEachStored(value -> assertTrue(value.isReadable())));
     assertAllSince(0);
+  }
+
+  @Test
+  void aShortDiskEndsOnlyTheOldestBlockAndSaysWhy() {
+    write(400);
+    ChangeHistory history = state.history();
+    long kept = history.diskBytes();
+    assertNull(history.pollEarlyEnd());
+
+    long dropped = history.dropOldestBlock();
+
+    assertTrue(dropped > 0 && history.diskBytes() > 0);
+    assertEquals(kept - dropped, history.diskBytes());
+    assertEquals(EarlyEnd.DISK, history.pollEarlyEnd());
+    assertNull(history.pollEarlyEnd());
+    assertAllSince(history.readFloor());
   }
 }

@@ -4,11 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.storage.cipher.DataKey;
 import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.offline.Progress;
 import io.raftkv.adapters.storage.offline.inspect.Verifier;
@@ -192,6 +194,22 @@ final class HistoryFolderTest {
       }
     }
     return false;
+  }
+
+  @Test
+  void aMigrationKeepsTheHistory() throws IOException {
+    try (Node node = new Node(folder, DataKeys.none())) {
+      node.fill().write(new Command.Put(Key.of("later"), Value.of("v"), 0, Precondition.NONE));
+    }
+    Files.writeString(folder.resolve(DataDirectory.VALUES_ON_DISK), "");
+
+    StandaloneToCluster.Ready ready =
+        StandaloneToCluster.of(folder, DataKeys.none(), Progress.NONE)
+            .orElseThrow(AssertionError::new);
+
+    assertEquals(1, ready.replayed());
+    assertNull(ready.historyLoss());
+    assertStartsWithHistory(DataKeys.none());
   }
 
   /** The folder was written by the first version with blocks, and never changes. */

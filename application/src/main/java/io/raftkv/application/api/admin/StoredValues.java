@@ -23,13 +23,18 @@ public interface StoredValues {
   /**
    * Lets the node erase all compacted values from its disk, in the background.
    *
-   * @return false if the node keeps no values on disk, and does nothing
+   * @return false if the node cannot erase, and does nothing
    */
   boolean requestErasure();
 
   /** Works as {@link #requestErasure}, but completes only once the request outlasts a crash. */
   default CompletableFuture<Boolean> requestDurableErasure() {
     return CompletableFuture.completedFuture(requestErasure());
+  }
+
+  /** Works as {@link #requestDurableErasure}, unless the settings keep etcd's defrag from that. */
+  default CompletableFuture<Boolean> defragment() {
+    return requestDurableErasure();
   }
 
   /** Keeps the values readable, even after the history has dropped them, until the result runs. */

@@ -57,6 +57,7 @@ public sealed interface ChangesReply extends KvReply permits ChangesReply.Rows, 
    * @param written the number of keys that got a value or another time to live
    * @param key the first of the changed keys
    * @param author as in {@link HistoryReply.Event}
+   * @param apiKey the same
    */
   record Row(
       Position position,
@@ -65,7 +66,21 @@ public sealed interface ChangesReply extends KvReply permits ChangesReply.Rows, 
       int expired,
       Key key,
       @Nullable UUID authorId,
-      @Nullable String author) {
+      @Nullable String author,
+      @Nullable String apiKey) {
+
+    /** Creates a row that names no API key. */
+    public Row(
+        Position position,
+        int written,
+        int deleted,
+        int expired,
+        Key key,
+        @Nullable UUID authorId,
+        @Nullable String author) {
+      this(position, written, deleted, expired, key, authorId, author, null);
+    }
+
     /**
      * Returns whether this may be a step of a larger deletion. The history does not link the steps.
      */
@@ -74,17 +89,25 @@ public sealed interface ChangesReply extends KvReply permits ChangesReply.Rows, 
     }
 
     public Row inGroup(long id) {
-      return new Row(position.inGroup(id), written, deleted, expired, key, authorId, author);
+      return new Row(
+          position.inGroup(id), written, deleted, expired, key, authorId, author, apiKey);
     }
 
     public Row withKey(Key other) {
-      return new Row(position, written, deleted, expired, other, authorId, author);
+      return new Row(position, written, deleted, expired, other, authorId, author, apiKey);
     }
 
     /** Returns the row with the name of its author in place of the id. */
     public Row named(Function<UUID, @Nullable String> names) {
+      return named(names, _ -> null);
+    }
+
+    /** Works as the method above, and also names the API key if the author has a name. */
+    public Row named(
+        Function<UUID, @Nullable String> names, Function<UUID, @Nullable String> apiKeys) {
       String name = authorId == null ? null : names.apply(authorId);
-      return new Row(position, written, deleted, expired, key, null, name);
+      String used = authorId == null || name == null ? null : apiKeys.apply(authorId);
+      return new Row(position, written, deleted, expired, key, null, name, used);
     }
   }
 }

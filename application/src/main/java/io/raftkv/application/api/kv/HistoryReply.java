@@ -36,8 +36,14 @@ public sealed interface HistoryReply extends KvReply permits HistoryReply.Events
 
     /** Returns the events with the names of their authors in place of the ids. */
     public Events named(Function<UUID, @Nullable String> names) {
+      return named(names, _ -> null);
+    }
+
+    /** Works as the method above, and also names the API keys of the authors that have a name. */
+    public Events named(
+        Function<UUID, @Nullable String> names, Function<UUID, @Nullable String> apiKeys) {
       return new Events(
-          events.stream().map(event -> event.named(names)).toList(),
+          events.stream().map(event -> event.named(names, apiKeys)).toList(),
           hasMore,
           oldestRevision,
           storeRevision);
@@ -52,6 +58,7 @@ public sealed interface HistoryReply extends KvReply permits HistoryReply.Events
    * @param size the size of the value, in bytes
    * @param value null if the key was removed, or the value is long or on disk
    * @param author the user's name; null if it is unknown, or hidden from the caller
+   * @param apiKey the name of the API key that the user sent; null for other credentials
    */
   record Event(
       long revision,
@@ -61,10 +68,27 @@ public sealed interface HistoryReply extends KvReply permits HistoryReply.Events
       int size,
       @Nullable Value value,
       @Nullable UUID authorId,
-      @Nullable String author) {
-    private Event named(Function<UUID, @Nullable String> names) {
+      @Nullable String author,
+      @Nullable String apiKey) {
+
+    /** Creates an event that names no API key. */
+    public Event(
+        long revision,
+        long atMillis,
+        KeyChange.Kind kind,
+        long version,
+        int size,
+        @Nullable Value value,
+        @Nullable UUID authorId,
+        @Nullable String author) {
+      this(revision, atMillis, kind, version, size, value, authorId, author, null);
+    }
+
+    private Event named(
+        Function<UUID, @Nullable String> names, Function<UUID, @Nullable String> apiKeys) {
       String name = authorId == null ? null : names.apply(authorId);
-      return new Event(revision, atMillis, kind, version, size, value, null, name);
+      String key = authorId == null || name == null ? null : apiKeys.apply(authorId);
+      return new Event(revision, atMillis, kind, version, size, value, null, name, key);
     }
   }
 }

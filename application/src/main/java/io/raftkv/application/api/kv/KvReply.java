@@ -6,6 +6,7 @@ public sealed interface KvReply
         PageReply,
         HistoryReply,
         ChangesReply,
+        RevisionReply,
         SizesReply,
         TxnReply,
         OrderedTxnReply,

@@ -244,6 +244,38 @@ public sealed interface KvRequest<R> {
   }
 
   /**
+   * Reads what one revision has changed in the ranges, with the versions before and after.
+   *
+   * @param group the group that has made the revision, as in {@link ChangesReply.Position}
+   * @param offset the {@code next} of the previous part; 0 at first
+   */
+  record ReadRevision(List<KeyRange> ranges, long group, long revision, long offset)
+      implements Read<RevisionReply> {
+    public ReadRevision {
+      ranges = List.copyOf(ranges);
+    }
+
+    public ReadRevision withRanges(List<KeyRange> others) {
+      return new ReadRevision(others, group, revision, offset);
+    }
+
+    @Override
+    public ReadConsistency consistency() {
+      return ReadConsistency.LINEARIZABLE;
+    }
+
+    @Override
+    public ReadRevision linearizable() {
+      return this;
+    }
+
+    @Override
+    public RevisionReply failed(ReadFailure why) {
+      return why;
+    }
+  }
+
+  /**
    * Lists a page of sizes, without reading or sending the values.
    *
    * @param limit the most keys or changes to examine, at least 1

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The reason why a read of one key, or of a page of keys, returned nothing. */
 public sealed interface ReadFailure
-    extends ReadReply, PageReply, HistoryReply, ChangesReply, SizesReply {
+    extends ReadReply, PageReply, HistoryReply, ChangesReply, RevisionReply, SizesReply {
   /** The revision is no longer kept. The oldest kept revision is {@code oldestRevision}. */
   record Compacted(long oldestRevision, @Nullable Arrival arrival) implements ReadFailure {
     /** Creates the failure for a revision that no other group has. */

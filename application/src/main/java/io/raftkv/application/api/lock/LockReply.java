@@ -3,6 +3,7 @@ package io.raftkv.application.api.lock;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.lock.Locks.Contender;
 import io.raftkv.application.api.watch.WatchSignal;
+import io.raftkv.domain.command.Outcome;
 
 /**
  * The reply to a request about locks.
@@ -35,5 +36,10 @@ public sealed interface LockReply<T> {
   /** Returns the reply about a queue that has no order, because its keys are in several shards. */
   static <T> LockReply<T> divided() {
     return new Unwatched<>(WatchSignal.Compacted.OVER_SHARDS);
+  }
+
+  /** Returns the reply to a contender whose key exists already, as an ordinary key. */
+  static <T> LockReply<T> keyInUse() {
+    return new Failed<>(new WriteReply.Applied(new Outcome.LeaseExists()));
   }
 }

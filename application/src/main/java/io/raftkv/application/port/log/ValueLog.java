@@ -28,6 +28,14 @@ public interface ValueLog extends ValueStore, BlockStore.Source {
   }
 
   /**
+   * Returns how many bytes should be freed, so that writes resume, or do not stop soon. Does not
+   * block.
+   */
+  default long diskShortage() {
+    return isDiskLow() ? Long.MAX_VALUE : 0;
+  }
+
+  /**
    * Marks all present files. The next snapshots rewrite those that have any garbage, a few each
    * time. Blocks.
    */

@@ -327,7 +327,7 @@ public final class ReplicaHost implements LocalReplicas {
       history += group.stateMachine().keySpace().historyBytes();
     }
     Retention total = options.retention();
-    Map<Group, Long> blocks = shareBlocks(all.keySet(), total.bytes());
+    Map<Group, Long> blocks = shareBlocks(all.keySet(), total.blockBytes());
     for (Map.Entry<Group, Long> quota : all.entrySet()) {
       Group group = quota.getKey();
       double share = 0.5 / all.size() + (used == 0 ? 0 : 0.5 * used(group) / used);
@@ -346,10 +346,31 @@ public final class ReplicaHost implements LocalReplicas {
   }
 
   /**
+   * Drops the node's oldest blocks of history beyond their own room and what the keys leave of
+   * theirs. So deleted values keep the room that they had. Call this every second or so.
+   */
+  public void trimBlocks() {
+    Retention total = options.retention();
+    if (total.blockBytes() <= total.bytes()) {
+      return;
+    }
+    List<Group> groups = all();
+    long used = groups.stream().mapToLong(ReplicaHost::used).sum();
+    long heap = groups.stream().mapToLong(ReplicaHost::usedHeap).sum();
+    double freeShare = 1 - (double) used / options.quotaBytes();
+    long left =
+        Math.min(
+            (long) (freeShare * (total.blockBytes() - total.bytes())),
+            options.heapQuotaBytes() - heap);
+    shareBlocks(groups, total.bytes() + Math.max(0, left))
+        .forEach((group, bytes) -> group.stateMachine().history().trimBlocks(bytes));
+  }
+
+  /**
    * Returns the limits for the groups' blocks, so that the node's oldest blocks go first. Each
    * group may keep an equal part of one half, however much the others write.
    */
-  private static Map<Group, Long> shareBlocks(Set<Group> groups, long total) {
+  private static Map<Group, Long> shareBlocks(Collection<Group> groups, long total) {
     record Blocks(Group group, long bytes, long millis) {}
     long least = total / 2 / groups.size();
     long left = total;
@@ -360,7 +381,7 @@ public final class ReplicaHost implements LocalReplicas {
       left -= Math.min(least, all.getLast().bytes());
     }
     all.sort(Comparator.comparingLong(Blocks::millis).reversed());
-    Map<Group, Long> limits = new HashMap<>();
+    Map<Group, Long> limits = new LinkedHashMap<>();
     for (Blocks blocks : all) {
       limits.put(blocks.group(), Math.max(least, Math.min(least, blocks.bytes()) + left));
       left -= Math.max(0, blocks.bytes() - least);

@@ -12,6 +12,7 @@ import io.raftkv.application.api.kv.RangeDeletionReply;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.application.api.kv.ReadReply;
+import io.raftkv.application.api.kv.RevisionReply;
 import io.raftkv.application.api.kv.SizesReply;
 import io.raftkv.application.api.kv.TxnReply;
 import io.raftkv.application.shard.rpc.RequestContext;
@@ -211,6 +212,7 @@ public final class RevisionWatermarks {
       case RangeDeletionReply.Done done -> done.revision();
       case ReadFailure _,
           ChangesReply _,
+          RevisionReply _,
           SizesReply _,
           TxnReply _,
           OrderedTxnReply _,

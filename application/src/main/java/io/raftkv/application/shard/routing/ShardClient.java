@@ -222,7 +222,8 @@ public final class ShardClient {
 
     private boolean writes() {
       return request instanceof ShardRequest.Propose
-          || request instanceof ShardRequest.Execute(_, KvRequest.Write<?> _, _, _, _);
+          || (request instanceof ShardRequest.Execute execute
+              && execute.request() instanceof KvRequest.Write);
     }
   }
 }

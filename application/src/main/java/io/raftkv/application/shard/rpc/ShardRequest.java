@@ -40,19 +40,21 @@ public record ShardRequest(long shard, Body body) {
    *     that has taken part in it refuses a write with an id. 0 if the sender sends none
    * @param changes takes the place of the request, on a node that knows this component
    * @param sizes does the same
+   * @param revision does the same
    */
   public record Execute(
       RequestContext context,
       KvRequest<?> request,
       long nextEpoch,
       KvRequest.@Nullable ListChanges changes,
-      KvRequest.@Nullable ListSizes sizes)
+      KvRequest.@Nullable ListSizes sizes,
+      KvRequest.@Nullable ReadRevision revision)
       implements Body {
     private static final KvRequest.Scan NO_KEYS =
         new KvRequest.Scan(new PageQuery(List.of(), 0, false, 1, 0, ReadConsistency.STALE));
 
     public Execute(RequestContext context, KvRequest<?> request, long nextEpoch) {
-      this(context, request, nextEpoch, null, null);
+      this(context, request, nextEpoch, null, null, null);
     }
 
     /** Creates a request that does not depend on the sender's shard map. */
@@ -60,17 +62,23 @@ public record ShardRequest(long shard, Body body) {
       this(context, request, 0);
     }
 
-    /** Wraps a read. To an older node, a list of changes or sizes looks like a scan of no keys. */
+    /**
+     * Wraps a read. To an older node, a kind of read that it lacks looks like a scan of no keys.
+     */
     public static Execute reading(RequestContext context, KvRequest.Read<?> read) {
       return switch (read) {
-        case KvRequest.ListChanges list -> new Execute(context, NO_KEYS, 0, list, null);
-        case KvRequest.ListSizes list -> new Execute(context, NO_KEYS, 0, null, list);
+        case KvRequest.ListChanges list -> new Execute(context, NO_KEYS, 0, list, null, null);
+        case KvRequest.ListSizes list -> new Execute(context, NO_KEYS, 0, null, list, null);
+        case KvRequest.ReadRevision one -> new Execute(context, NO_KEYS, 0, null, null, one);
         default -> new Execute(context, read);
       };
     }
 
     /** Returns the request to execute. */
     public KvRequest<?> wanted() {
+      if (revision != null) {
+        return revision;
+      }
       if (sizes != null) {
         return sizes;
       }

@@ -11,6 +11,7 @@ import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.application.api.kv.RangeDeletionReply;
 import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.application.api.kv.ReadReply;
+import io.raftkv.application.api.kv.RevisionReply;
 import io.raftkv.application.api.kv.SizesReply;
 import io.raftkv.application.api.kv.TxnReply;
 import io.raftkv.domain.changelog.GroupChanges;
@@ -54,6 +55,7 @@ public sealed interface ShardResponse
       case KvRequest.Get _ -> new Found((ReadReply) reply, authRevision);
       case KvRequest.History _ -> new History((HistoryReply) reply, authRevision);
       case KvRequest.ListChanges _ -> new ChangesListed((ChangesReply) reply, authRevision);
+      case KvRequest.ReadRevision _ -> new RevisionRead((RevisionReply) reply, authRevision);
       case KvRequest.ListSizes _ -> new SizesListed((SizesReply) reply, authRevision);
       case KvRequest.Scan _ -> new Listed((PageReply) reply, authRevision);
     };
@@ -65,6 +67,7 @@ public sealed interface ShardResponse
       case KvRequest.Get get -> request.replyOf(get, ((Found) this).reply());
       case KvRequest.History history -> request.replyOf(history, ((History) this).reply());
       case KvRequest.ListChanges list -> request.replyOf(list, ((ChangesListed) this).reply());
+      case KvRequest.ReadRevision read -> request.replyOf(read, ((RevisionRead) this).reply());
       case KvRequest.ListSizes list -> request.replyOf(list, ((SizesListed) this).reply());
       case KvRequest.Scan scan -> request.replyOf(scan, ((Listed) this).reply());
       case KvRequest.PlainWrite write -> request.replyOf(write, ((Written) this).reply());
@@ -126,6 +129,9 @@ public sealed interface ShardResponse
 
   /** Answers the list of recent changes. */
   record ChangesListed(ChangesReply reply, long authRevision) implements OfRead {}
+
+  /** Answers the read of a revision's changes. */
+  record RevisionRead(RevisionReply reply, long authRevision) implements OfRead {}
 
   /** Answers the list of sizes. */
   record SizesListed(SizesReply reply, long authRevision) implements OfRead {}

@@ -70,16 +70,13 @@ final class ReplicaHostTest {
   }
 
   private ReplicaHost host(long shardsMax) {
+    return host(shardsMax, new Retention(10, 800, 1_600));
+  }
+
+  private ReplicaHost host(long shardsMax, Retention retention) {
     return new ReplicaHost(
         first,
-        new HostOptions(
-            "n1",
-            new Retention(10, 800, 1_600),
-            1_000,
-            Long.MAX_VALUE,
-            shardsMax,
-            1 << 20,
-            1 << 20),
+        new HostOptions("n1", retention, 1_000, Long.MAX_VALUE, shardsMax, 1 << 20, 1 << 20),
         files,
         factory,
         ShardTransport.NONE,
@@ -199,6 +196,16 @@ final class ReplicaHostTest {
 
     verify(first).limit(new Retention(10, 200, 1_600, olderMax), 1_000);
     verify(shard).limit(new Retention(10, 200, 1_600, newerMax), 1_000);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1000, 800", "500, 1600", "0, 2400"})
+  void theHistoryGetsTheRoomThatTheKeysLeave(long keyBytes, long blockBytes) {
+    when(first.stateMachine().bytes()).thenReturn(keyBytes);
+
+    host(1, new Retention(10, 800, 1_600, 2_400)).trimBlocks();
+
+    verify(first.stateMachine().history()).trimBlocks(blockBytes);
   }
 
   @Test

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 final class OlderNodeReadsTest extends ShardsTestCase {
   /** Returns the request as the older node decodes it. */
   private static ShardRequest withoutTime(ShardRequest request) {
-    if (!(request.body() instanceof ShardRequest.Execute(var context, var sent, _, _, _))) {
+    if (!(request.body() instanceof ShardRequest.Execute(var context, var sent, _, _, _, _))) {
       return request;
     }
     KvRequest<?> known =

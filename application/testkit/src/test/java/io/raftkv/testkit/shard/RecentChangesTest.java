@@ -2,6 +2,7 @@ package io.raftkv.testkit.shard;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.api.admin.HistoryReach;
@@ -9,6 +10,9 @@ import io.raftkv.application.api.kv.ChangesReply;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.shard.routing.ShardedStatistics;
+import io.raftkv.application.undo.ChangeDiff;
+import io.raftkv.application.undo.ChangeId;
+import io.raftkv.application.undo.Diff;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
@@ -142,5 +146,23 @@ final class RecentChangesTest extends ShardsTestCase {
     assertEquals(
         first, HistoryReach.ofAll(List.of(first, new HistoryReach(200, 0), HistoryReach.UNKNOWN)));
     assertEquals(200, HistoryReach.ofAll(List.of(first, new HistoryReach(200, 7))).millis());
+  }
+
+  @Test
+  void eachRowCanBeUndoneAcrossASplitAndAMerge() throws InterruptedException {
+    List<String> written = new ArrayList<>();
+    write(written);
+    long shard = split();
+    write(written);
+    merge(shard);
+    for (ChangesReply.Row row : all(list(1_000, 1))) {
+      ChangeId id = new ChangeId(row.position().group(), row.position().revision());
+      var page = new ChangeDiff(store(), Runnable::run).page(KeyRange.ALL, id, 0).join();
+      Diff.Difference only =
+          assertInstanceOf(ChangeDiff.Page.class, page, page::toString).differences().getFirst();
+      assertEquals(row.key(), only.key());
+      assertNull(only.old());
+      assertNull(only.obstacle());
+    }
   }
 }

@@ -9,7 +9,6 @@ import io.raftkv.application.api.auth.Accounts;
 import io.raftkv.application.api.auth.Accounts.NewKey;
 import io.raftkv.domain.access.AccessRefusal;
 import io.raftkv.domain.access.ApiKey;
-import io.raftkv.time.GoDuration;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -76,11 +75,11 @@ record ApiKeyRoutes(Accounts accounts) {
 
   /** Returns the lifetime in the body, or null for a key that never expires. */
   private static @Nullable Duration expiresIn(JsonNode body) {
-    String text = RequestParser.text(body, EXPIRES_IN);
+    String text = RequestParser.durationText(body, EXPIRES_IN);
     if (text == null || text.isEmpty()) {
       return null;
     }
-    return GoDuration.parse(text)
+    return RequestParser.duration(text)
         .filter(Duration::isPositive)
         .orElseThrow(
             () ->

@@ -17,8 +17,10 @@ import io.undertow.util.Headers;
 import io.undertow.util.HttpString;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestParser {
   private static final HttpString IDEMPOTENCY_KEY = new HttpString("Idempotency-Key");
+  private static final Pattern SECONDS = Pattern.compile("[0-9]+(\\.[0-9]+)?");
 
   private RequestParser() {}
 
@@ -85,23 +88,15 @@ public final class RequestParser {
     if (given == null) {
       return null;
     }
-    String text = given.size() == 1 ? given.getFirst() : "";
-    int slash = text.indexOf('/');
-    if (slash > 0 && RequestId.isClient(text.substring(0, slash))) {
-      String digits = text.substring(slash + 1);
-      if (digits.matches("[1-9][0-9]{0,18}")) {
-        try {
-          return new RequestId(text.substring(0, slash), Long.parseLong(digits));
-        } catch (NumberFormatException _) {
-          // too large; answered below, like a text that is no number
-        }
-      }
+    RequestId id = given.size() == 1 ? RequestId.parse(given.getFirst()) : null;
+    if (id == null) {
+      throw RequestException.badRequest(
+          "invalid_idempotency_key",
+          "Idempotency-Key is one UUID, or one client/sequence: a name of up to "
+              + RequestId.CLIENT_CHARS_MAX
+              + " letters, digits, dots, dashes, colons or underscores, and a number from 1");
     }
-    throw RequestException.badRequest(
-        "invalid_idempotency_key",
-        "Idempotency-Key is one client/sequence: a name of up to "
-            + RequestId.CLIENT_CHARS_MAX
-            + " letters, digits, dots, dashes, colons or underscores, and a number from 1");
+    return id;
   }
 
   public static ReadConsistency consistency(Query query) {
@@ -160,14 +155,24 @@ public final class RequestParser {
     if (text == null) {
       return null;
     }
-    return GoDuration.parse(text)
-        .filter(Duration::isPositive)
-        .orElseThrow(RequestParser::invalidTtl);
+    return duration(text).filter(Duration::isPositive).orElseThrow(RequestParser::invalidTtl);
+  }
+
+  /** Parses a duration. A number without a unit means seconds. */
+  public static Optional<Duration> duration(String text) {
+    return GoDuration.parse(SECONDS.matcher(text).matches() ? text + "s" : text);
+  }
+
+  /** Returns the text of a field with a duration or a number, or null if the field is missing. */
+  public static @Nullable String durationText(JsonNode object, String name) {
+    JsonNode node = object.path(name);
+    return node.isNumber() ? node.asText() : text(object, name);
   }
 
   public static RequestException invalidTtl() {
     return RequestException.badRequest(
-        "invalid_ttl", "ttl is a positive duration such as 10s, 1.5h or 100ms");
+        "invalid_ttl",
+        "ttl is a positive duration such as 10s, 1.5h or 100ms, or a number of seconds");
   }
 
   /** Refuses unknown fields: an ignored condition would make the write unconditional. */

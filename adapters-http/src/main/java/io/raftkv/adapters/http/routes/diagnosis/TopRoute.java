@@ -145,6 +145,9 @@ public final class TopRoute {
       if (client.user() != null) {
         json.writeStringField("user", client.user());
       }
+      if (client.apiKey() != null) {
+        json.writeStringField("api_key", client.apiKey());
+      }
       json.writeStringField("address", client.address());
     };
   }

@@ -5,6 +5,7 @@ import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.call.LongResponses;
 import io.raftkv.adapters.http.call.Route;
 import io.raftkv.adapters.http.call.Rule;
+import io.raftkv.adapters.http.message.Json;
 import io.raftkv.adapters.http.message.Query;
 import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.adapters.http.routes.common.EntryJson;
@@ -15,6 +16,7 @@ import io.raftkv.application.api.kv.ChangesReply.Rows;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.application.problem.Problems;
+import io.raftkv.application.undo.ChangeId;
 import io.raftkv.domain.key.KeyRange;
 import io.undertow.util.Methods;
 import java.io.IOException;
@@ -22,6 +24,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** {@code GET /changes}: lists the recent changes of a prefix, with one row for each revision. */
 final class ChangesRoute {
@@ -100,11 +103,16 @@ final class ChangesRoute {
     throw RequestException.of(Problems.invalidCursor());
   }
 
+  static boolean hasShards(HttpCall call) {
+    return !call.admission().callerShards().map().all().isEmpty();
+  }
+
   private static void respond(HttpCall call, Rows page) {
-    boolean hasShards = !call.admission().callerShards().map().all().isEmpty();
+    boolean hasShards = hasShards(call);
     long bytes =
         page.rows().stream()
-            .mapToLong(row -> FRAME_BYTES + EntryJson.printedBytes(row.key()))
+            .mapToLong(
+                row -> FRAME_BYTES + EntryJson.printedBytes(row.key()) + printedBytes(row.apiKey()))
             .sum();
     LongResponses.json(
         call,
@@ -128,9 +136,10 @@ final class ChangesRoute {
     long revision = row.position().revision();
     Instant time = Instant.ofEpochMilli(row.position().millis());
     json.writeStartObject();
+    json.writeStringField("id", new ChangeId(row.position().group(), revision).text(hasShards));
     json.writeNumberField("revision", revision);
     json.writeStringField("time", time.toString());
-    json.writeStringField("author", row.author());
+    writeAuthor(json, row.author(), row.apiKey());
     json.writeNumberField("written", row.written());
     json.writeNumberField("deleted", row.deleted());
     json.writeNumberField("expired", row.expired());
@@ -141,5 +150,17 @@ final class ChangesRoute {
     json.writeStringField(
         "before", needsTime ? time.minusMillis(1).toString() : Long.toString(revision - 1));
     json.writeEndObject();
+  }
+
+  static long printedBytes(@Nullable String apiKey) {
+    return apiKey == null ? 0 : Json.printedBytes(apiKey);
+  }
+
+  static void writeAuthor(JsonGenerator json, @Nullable String user, @Nullable String apiKey)
+      throws IOException {
+    json.writeStringField("author", user);
+    if (apiKey != null) {
+      json.writeStringField("api_key", apiKey);
+    }
   }
 }

@@ -63,6 +63,7 @@ public final class ImportRoutes {
         Route.at("/import")
             .on(Methods.GET, Rule.WRITE_KEYS, "get the limits for your writes", this::limits)
             .on(Methods.POST, Rule.WRITE_KEYS, "write a key that no batch can hold", this::write));
+    ParseRoute.addTo(routes);
   }
 
   /** Returns how large a key and its value may be together because etcd's API takes them. */

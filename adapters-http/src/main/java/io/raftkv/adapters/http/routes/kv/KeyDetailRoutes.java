@@ -111,7 +111,7 @@ public record KeyDetailRoutes(Deadlines deadlines) {
       throw RequestParser.invalidTtl().adding(call.route().endingHint());
     }
     Duration ttl =
-        GoDuration.parse(call.query().text("ttl"))
+        RequestParser.duration(call.query().text("ttl"))
             .filter(parsed -> !parsed.isNegative())
             .orElseThrow(RequestParser::invalidTtl);
     call.await(
@@ -213,7 +213,7 @@ public record KeyDetailRoutes(Deadlines deadlines) {
     RequestParser.refuseUnknown(body, CAS_FIELDS);
     long expected = RequestParser.number(body, "expected_version");
     Value value = RequestParser.value(body, "new_value", "new_value_base64");
-    Duration ttl = RequestParser.timeToLive(RequestParser.text(body, "ttl"));
+    Duration ttl = RequestParser.timeToLive(RequestParser.durationText(body, "ttl"));
     Precondition precondition =
         expected == 0 ? new Precondition.Absent() : new Precondition.VersionIs(expected);
     call.await(

@@ -6,6 +6,7 @@ import io.raftkv.adapters.http.call.LongResponses;
 import io.raftkv.adapters.http.message.Json;
 import io.raftkv.adapters.http.message.Query;
 import io.raftkv.adapters.http.message.RequestException;
+import io.raftkv.adapters.http.message.ValueEncoding;
 import io.raftkv.adapters.http.routes.common.EntryJson;
 import io.raftkv.adapters.http.routes.common.RequestParser;
 import io.raftkv.application.api.Deadlines;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class ListRoute {
   public static final Set<String> PARAMETERS =
       Set.of(
+          ValueEncoding.PARAMETER,
           "prefix",
           "delimiter",
           "start",

@@ -101,7 +101,7 @@ final class OperationParser {
   /** Parses the rest of a put whose key is known. */
   Command.Put put(Key key, JsonNode operation) {
     Value value = RequestParser.value(operation, "value", "value_base64");
-    Duration ttl = RequestParser.timeToLive(RequestParser.text(operation, "ttl"));
+    Duration ttl = RequestParser.timeToLive(RequestParser.durationText(operation, "ttl"));
     return new Command.Put(
         key, value, deadlines.after(ttl), Precondition.NONE, LeaseId.of(operation));
   }

@@ -89,7 +89,7 @@ final class OrderedOperations {
     }
     Key key = RequestParser.key(call, operation);
     Value value = keepsValue ? null : RequestParser.value(operation, "value", "value_base64");
-    Duration ttl = RequestParser.timeToLive(RequestParser.text(operation, "ttl"));
+    Duration ttl = RequestParser.timeToLive(RequestParser.durationText(operation, "ttl"));
     return new Write.Rewrite(
         key, value, keepsLease ? null : new Lifetime(deadlines.after(ttl), LeaseId.of(operation)));
   }

@@ -5,6 +5,7 @@ import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.call.LongResponses;
 import io.raftkv.adapters.http.message.Query;
 import io.raftkv.adapters.http.message.RequestException;
+import io.raftkv.adapters.http.message.ValueEncoding;
 import io.raftkv.adapters.http.routes.common.EntryJson;
 import io.raftkv.adapters.http.routes.common.Preconditions;
 import io.raftkv.adapters.http.routes.common.RequestParser;
@@ -23,7 +24,8 @@ import java.util.Set;
 
 /** {@code DELETE /keys}: deletes all keys with a prefix. */
 public final class PrefixDeletionRoute {
-  public static final Set<String> PARAMETERS = Set.of("prefix", "all", "previous");
+  public static final Set<String> PARAMETERS =
+      Set.of("prefix", "all", "previous", ValueEncoding.PARAMETER);
 
   /** The most bytes of JSON around the deleted keys. */
   private static final long FRAME_BYTES = 128;

@@ -9,8 +9,8 @@ import io.raftkv.adapters.http.call.Route;
 import io.raftkv.adapters.http.call.Routes;
 import io.raftkv.adapters.http.call.Rule;
 import io.raftkv.adapters.http.message.Json;
-import io.raftkv.adapters.http.message.Query;
 import io.raftkv.adapters.http.message.RequestException;
+import io.raftkv.adapters.http.message.ValueEncoding;
 import io.raftkv.adapters.http.routes.common.EntryJson;
 import io.raftkv.adapters.http.routes.common.LeaseId;
 import io.raftkv.adapters.http.routes.common.Preconditions;
@@ -20,7 +20,6 @@ import io.raftkv.application.api.kv.HistoryReply;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.application.problem.Problems;
-import io.raftkv.application.syntax.ListCursor;
 import io.raftkv.application.undo.Diff;
 import io.raftkv.application.undo.Obstacle;
 import io.raftkv.application.undo.Revert;
@@ -28,7 +27,6 @@ import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
-import io.raftkv.domain.mvcc.VersionedValue;
 import io.undertow.util.Methods;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -43,21 +41,20 @@ import java.util.UUID;
 import java.util.function.LongSupplier;
 
 /**
- * The routes {@code /history}, {@code /diff}, {@code /revert} and {@code /time}. A revert takes the
- * changes of a diff with their old values. So it needs no history, which its own writes might push
- * out.
+ * The routes {@code /history}, {@code /revert} and {@code /time}. A revert takes the changes of a
+ * diff with their old values. So it needs no history, which its own writes might push out.
  */
 public final class UndoRoutes {
   private static final int EVENTS_MAX = 1_000;
 
   /** The most bytes of JSON for an event, or for a change without its key and value. */
-  private static final int FRAME_BYTES = 640;
+  static final int FRAME_BYTES = 640;
 
   /** The most bytes of JSON for one byte of a key: an escape, and its share of base64. */
   static final int ESCAPED_BYTES = 8;
 
   private static final Set<String> CHANGE_FIELDS =
-      Set.of("key", "key_base64", "kind", "mod_revision", "size", "old", "obstacle");
+      Set.of("key", "key_base64", "kind", "mod_revision", "size", "old", "new", "obstacle");
   private static final Set<String> OLD_FIELDS =
       Set.of("value", "value_base64", "size", "lease", "deadline_millis");
 
@@ -76,21 +73,10 @@ public final class UndoRoutes {
                     "list the changes of a key, with times and authors",
                     call -> call.onWorker(() -> history(call)),
                     "before",
+                    ValueEncoding.PARAMETER,
                     "limit",
                     "consistency"))
-        .add(
-            Route.at("/diff")
-                .on(
-                    Methods.GET,
-                    Rule.READ_KEYS,
-                    "list the keys that differ from an earlier state",
-                    call -> call.onWorker(() -> diff(call)),
-                    "prefix",
-                    "since",
-                    "revision",
-                    "values",
-                    "keep_created",
-                    "cursor"))
+        .add(DiffRoute.route())
         .add(
             Route.at("/revert")
                 .on(
@@ -132,11 +118,17 @@ public final class UndoRoutes {
         reply -> {
           switch (reply) {
             case HistoryReply.Events found ->
-                LongResponses.json(
-                    call, FRAME_BYTES * (1L + found.events().size()), json -> write(json, found));
+                LongResponses.json(call, printedBytes(found), json -> write(json, found));
             case ReadFailure why -> call.fail(RequestException.of(Problems.of(why)));
           }
         });
+  }
+
+  private static long printedBytes(HistoryReply.Events found) {
+    return FRAME_BYTES
+        + found.events().stream()
+            .mapToLong(event -> FRAME_BYTES + ChangesRoute.printedBytes(event.apiKey()))
+            .sum();
   }
 
   private static void write(JsonGenerator json, HistoryReply.Events found) throws IOException {
@@ -147,7 +139,7 @@ public final class UndoRoutes {
       json.writeStringField(
           "time", event.atMillis() == 0 ? null : Instant.ofEpochMilli(event.atMillis()).toString());
       json.writeStringField("kind", word(event.kind()));
-      json.writeStringField("author", event.author());
+      ChangesRoute.writeAuthor(json, event.author(), event.apiKey());
       if (event.version() > 0) {
         json.writeNumberField("version", event.version());
         json.writeNumberField("size", event.size());
@@ -162,98 +154,8 @@ public final class UndoRoutes {
     json.writeNumberField("oldest_revision", found.oldestRevision());
   }
 
-  private static String word(Enum<?> constant) {
+  static String word(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT);
-  }
-
-  private static void diff(HttpCall call) {
-    Query query = call.query();
-    long since = RequestParser.time(query, "since");
-    long revision = RequestParser.revision(query);
-    boolean values = query.flag("values");
-    boolean keepCreated = query.flag("keep_created");
-    KeyRange all =
-        KeyRange.prefix(ListRoute.bound(query, "prefix", call.options().storedKeyBytesMax()));
-    if (since == 0 && revision == 0) {
-      throw RequestException.badRequest("invalid_time", "give one of since and revision");
-    }
-    if (revision > 0 && !call.watches().isInOneShard(all)) {
-      throw new RequestException(
-          409,
-          "several_shards",
-          "these keys are in several shards, which count their own revisions; give a time");
-    }
-    Key last = ListRoute.cursor(query, false);
-    KeyRange rest = last == null ? all : all.from(last, false);
-    Diff diff = new Diff(call.store(), call.worker());
-    call.awaitOnWorker(
-        call.reservation()
-            .read(
-                () -> diff.page(rest, revision, since),
-                reply -> reply instanceof Diff.Page page ? printedBytes(page, values) : 0),
-        granted -> {
-          switch (LongResponses.granted(granted)) {
-            case Diff.Page page ->
-                LongResponses.json(
-                    call,
-                    printedBytes(page, values),
-                    json -> write(json, keepCreated ? page.withoutCreated() : page, values));
-            case Diff.Failed(ReadFailure why) -> call.fail(RequestException.of(Problems.of(why)));
-          }
-        });
-  }
-
-  private static long printedBytes(Diff.Page page, boolean values) {
-    long bytes = FRAME_BYTES + (page.last() == null ? 0 : 2L * page.last().size());
-    for (Diff.Difference each : page.differences()) {
-      int size = values && each.old() != null ? each.old().value().size() : 0;
-      bytes += EntryJson.printedBytes(each.key().utf8(), size);
-    }
-    return bytes;
-  }
-
-  private static void write(JsonGenerator json, Diff.Page page, boolean values) throws IOException {
-    json.writeArrayFieldStart("changes");
-    for (Diff.Difference each : page.differences()) {
-      VersionedValue old = each.old();
-      VersionedValue now = each.now();
-      json.writeStartObject();
-      EntryJson.writeKey(json, each.key());
-      json.writeStringField("kind", old == null ? "created" : now == null ? "deleted" : "changed");
-      json.writeNumberField("mod_revision", now == null ? 0 : now.modRevision());
-      if (now != null) {
-        json.writeNumberField("size", now.value().size());
-      }
-      json.writeFieldName("old");
-      if (old == null) {
-        json.writeNull();
-      } else {
-        writeOld(json, old, values);
-      }
-      if (each.obstacle() != null) {
-        json.writeStringField("obstacle", word(each.obstacle()));
-      }
-      json.writeEndObject();
-    }
-    json.writeEndArray();
-    json.writeBooleanField("has_more", page.last() != null);
-    if (page.last() != null) {
-      json.writeStringField("next_cursor", ListCursor.after(page.last(), false));
-    }
-  }
-
-  private static void writeOld(JsonGenerator json, VersionedValue old, boolean values)
-      throws IOException {
-    json.writeStartObject();
-    json.writeNumberField("size", old.value().size());
-    if (values) {
-      json.writeBinaryField("value_base64", old.value().toByteArray());
-    }
-    if (old.hasDeadline()) {
-      json.writeNumberField("deadline_millis", old.deadlineMillis());
-    }
-    EntryJson.writeLease(json, old);
-    json.writeEndObject();
   }
 
   /** Names the store and the caller's root. With another of either, a diff means other keys. */
@@ -273,11 +175,11 @@ public final class UndoRoutes {
   private static void revert(HttpCall call) {
     Preconditions.refuse(call.requestHeaders());
     RequestParser.refuseEncoded(call);
-    // The body is a full page of a diff, or one change of the greatest size.
+    // The body is a full page of a diff, or one change with two values of the greatest size.
     long page = (long) ESCAPED_BYTES * Diff.BYTES_MAX + (long) FRAME_BYTES * Diff.KEYS_MAX;
     long value = Math.max(call.options().maxRequestBytes(), ImportRoutes.etcdBytes(call));
     long single =
-        value / 3 * 4 + (long) ESCAPED_BYTES * call.options().storedKeyBytesMax() + FRAME_BYTES;
+        value / 3 * 8 + (long) ESCAPED_BYTES * call.options().storedKeyBytesMax() + FRAME_BYTES;
     call.body(
         Math.toIntExact(Math.max(page, single)),
         bytes -> call.onWorker(() -> apply(call, changes(Json.parseObject(bytes)))));
@@ -352,13 +254,17 @@ public final class UndoRoutes {
                 .adding("; some keys may be reverted, and the request can be repeated");
           }
           skipped.putAll(result.skipped());
-          call.json(200, json -> writeResult(json, changes.size() - skipped.size(), skipped));
+          boolean hasShards = ChangesRoute.hasShards(call);
+          List<String> ids = result.written().stream().map(id -> id.text(hasShards)).toList();
+          call.json(200, json -> writeResult(json, changes.size() - skipped.size(), skipped, ids));
         });
   }
 
-  private static void writeResult(JsonGenerator json, int reverted, Map<Key, Obstacle> skipped)
+  private static void writeResult(
+      JsonGenerator json, int reverted, Map<Key, Obstacle> skipped, List<String> ids)
       throws IOException {
     json.writeNumberField("reverted", reverted);
+    Json.writeStrings(json, "change_ids", ids);
     json.writeArrayFieldStart("skipped");
     for (Map.Entry<Key, Obstacle> each : skipped.entrySet()) {
       json.writeStartObject();

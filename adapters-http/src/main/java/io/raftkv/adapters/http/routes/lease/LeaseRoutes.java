@@ -51,7 +51,7 @@ public final class LeaseRoutes {
   }
 
   private static Duration timeToLive(JsonNode body) {
-    Duration given = RequestParser.timeToLive(RequestParser.text(body, "ttl"));
+    Duration given = RequestParser.timeToLive(RequestParser.durationText(body, "ttl"));
     if (given == null) {
       throw RequestException.badRequest(
           "invalid_ttl",

@@ -5,7 +5,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.adapters.http.call.DisconnectWatcher;
 import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.call.LongResponses;
+import io.raftkv.adapters.http.message.Json;
 import io.raftkv.adapters.http.message.RequestException;
+import io.raftkv.adapters.http.message.ValueEncoding;
 import io.raftkv.adapters.http.routes.auth.AuthResponses;
 import io.raftkv.adapters.http.routes.common.EntryJson;
 import io.raftkv.adapters.http.routes.common.LeaseId;
@@ -30,8 +32,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Routes of {@code /locks}, which acquire, release and show locks. */
 public final class LockRoutes {
-  public static final Set<String> SHOW_PARAMETERS = Set.of("seen", "wait");
-  public static final Set<String> LIST_PARAMETERS = Set.of("prefix", "limit", "cursor");
+  public static final Set<String> SHOW_PARAMETERS = Set.of("seen", "wait", ValueEncoding.PARAMETER);
+  public static final Set<String> LIST_PARAMETERS =
+      Set.of("prefix", "limit", "cursor", ValueEncoding.PARAMETER);
 
   private static final Set<String> ACQUIRE_FIELDS =
       Set.of("ttl", "lease", "wait", "keep_place", "value", "value_base64");
@@ -64,13 +67,13 @@ public final class LockRoutes {
                   respond(
                       call,
                       reply,
-                      acquired -> call.json(200, json -> write(json, name, acquired))));
+                      acquired -> respondWithValue(call, json -> write(json, name, acquired))));
         });
   }
 
   private static Locks.Request request(Key name, JsonNode body) {
     long lease = LeaseId.of(body);
-    Duration timeToLive = RequestParser.timeToLive(RequestParser.text(body, "ttl"));
+    Duration timeToLive = RequestParser.timeToLive(RequestParser.durationText(body, "ttl"));
     if ((lease == Leases.ANY_ID) == (timeToLive == null)) {
       throw RequestException.badRequest(
           "invalid_request",
@@ -85,7 +88,7 @@ public final class LockRoutes {
         lease,
         timeToLive == null ? Duration.ZERO : timeToLive,
         value(body),
-        waitTimeout(RequestParser.text(body, "wait")),
+        waitTimeout(RequestParser.durationText(body, "wait")),
         keepsPlace.asBoolean());
   }
 
@@ -95,10 +98,14 @@ public final class LockRoutes {
         : Value.EMPTY;
   }
 
+  private static void respondWithValue(HttpCall call, Json.Fields fields) {
+    call.json(200, ValueEncoding.of(call.query()).applyTo(fields));
+  }
+
   private static Duration waitTimeout(@Nullable String text) {
     return text == null
         ? Duration.ZERO
-        : GoDuration.parse(text)
+        : RequestParser.duration(text)
             .filter(time -> !time.isNegative())
             .orElseThrow(
                 () ->
@@ -146,7 +153,9 @@ public final class LockRoutes {
           Value value = RequestParser.value(body, "value", "value_base64");
           call.await(
               call.admission().locks().proclaim(name, lease, token, value),
-              reply -> respond(call, reply, holder -> call.json(200, json -> write(json, holder))));
+              reply ->
+                  respond(
+                      call, reply, holder -> respondWithValue(call, json -> write(json, holder))));
         });
   }
 

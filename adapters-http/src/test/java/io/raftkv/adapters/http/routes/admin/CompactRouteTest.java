@@ -1,11 +1,17 @@
 package io.raftkv.adapters.http.routes.admin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.http.HttpTestCase;
 import io.raftkv.adapters.http.RawHttp;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -60,5 +66,25 @@ final class CompactRouteTest extends HttpTestCase {
     RawHttp.Response response = post("/admin/compact", body);
     assertError(400, code, response);
     assertTrue(response.text().contains(message), response.text());
+  }
+
+  @Test
+  void aWatchFromTheOldestRevisionDoesNotShowWhatThatRevisionHasReplaced() throws IOException {
+    put("/keys/password", "leaked");
+    put("/keys/password", "new");
+    long oldest = json(post("/admin/compact", "{\"all\":true}")).path("oldest_revision").asLong();
+    put("/keys/password", "newer");
+    URI watch =
+        URI.create(
+            "http://127.0.0.1:%s/watch?previous=true&start_revision=%s"
+                .formatted(server.endpoint.address().getPort(), oldest));
+    try (var events =
+        new BufferedReader(
+            new InputStreamReader(watch.toURL().openStream(), StandardCharsets.UTF_8))) {
+      List<String> changes =
+          events.lines().filter(line -> line.contains("operation")).limit(2).toList();
+      assertFalse(changes.getFirst().contains("previous"), changes.getFirst());
+      assertTrue(changes.getLast().contains("\"previous\":{\"value\":\"new\""), changes.getLast());
+    }
   }
 }

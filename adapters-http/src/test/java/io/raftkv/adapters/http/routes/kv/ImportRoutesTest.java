@@ -50,4 +50,16 @@ final class ImportRoutesTest extends HttpTestCase {
     assertEquals(0, limits.path("etcd_request_size").asInt());
     assertEquals("[{}]", limits.path("writable").toString());
   }
+
+  @Test
+  void listsTheKeysOfAConfigurationFile() throws IOException {
+    assertEquals(
+        "{\"entries\":[{\"line\":2,\"key_base64\":\"YS9i\",\"value_base64\":\"MDEw\"}],\"losses\":[]}",
+        json(post("/import/parse?name=app.yml", "a:\n  b: 010\n")).toString());
+    assertEquals(404, get("/keys/a%2Fb").status());
+    assertEquals(
+        "line 2: it is not NAME=value",
+        json(post("/import/parse?name=.env", "A=1\noops")).path("error").asText());
+    assertError(400, "invalid_request", post("/import/parse?name=app.ini", "a=1"));
+  }
 }

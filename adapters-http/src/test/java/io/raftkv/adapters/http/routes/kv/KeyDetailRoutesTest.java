@@ -52,7 +52,8 @@ final class KeyDetailRoutesTest extends HttpTestCase {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "10", "-1s", "ten", "1x", "1h%20", "999999999h", "%2B-1s", "NaNs"})
+  @ValueSource(
+      strings = {"", "-10", "1e3", "-1s", "ten", "1x", "1h%20", "999999999h", "%2B-1s", "NaNs"})
   void invalidTimeToLiveGets400(String ttl) throws IOException {
     put("/keys/a", "kept");
     assertError(400, "invalid_ttl", put("/keys/a?ttl=" + ttl, "x"));

@@ -174,8 +174,10 @@ final class UndoRoutesTest extends HttpTestCase {
     assertEquals(200, post("/admin/compact", "{\"revision\":7}").status());
 
     for (int i = 0; i < 2; i++) {
+      String written = i == 0 ? "\"8\",\"9\"" : "";
       assertEquals(
-          "{\"reverted\":3,\"skipped\":[{\"key\":\"raced\",\"obstacle\":\"changed\"}]}\n",
+          "{\"reverted\":3,\"change_ids\":[%s],\"skipped\":[{\"key\":\"raced\",\"obstacle\":\"changed\"}]}\n"
+              .formatted(written),
           post("/revert", plan.toString()).text());
     }
     JsonNode now = json(get("/keys?values=true"));

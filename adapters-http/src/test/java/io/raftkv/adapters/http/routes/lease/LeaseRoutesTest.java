@@ -152,9 +152,9 @@ final class LeaseRoutesTest extends LockedTestCase {
       quoteCharacter = '`',
       value = {
         "{}                               | invalid_ttl     | ttl is missing",
-        "{\"ttl\":\"30\"}                 | invalid_ttl     | such as 10s",
+        "{\"ttl\":\"30x\"}                | invalid_ttl     | such as 10s",
         "{\"ttl\":\"-1s\"}                | invalid_ttl     | positive",
-        "{\"ttl\":30}                     | invalid_request | ttl must be a string",
+        "{\"ttl\":true}                   | invalid_request | ttl must be a",
         "{\"ttl\":\"1s\",\"id\":\"0\"}    | invalid_lease   | hexadecimal",
         "{\"ttl\":\"1s\",\"id\":\"x\"}    | invalid_lease   | hexadecimal",
         "{\"ttl\":\"1s\",\"id\":\"-1\"}   | invalid_lease   | hexadecimal",

@@ -128,4 +128,19 @@ final class LockRoutesTest extends HttpTestCase {
     assertTrue(
         json(delete("/locks/jobs%2Fnightly?lease=ffffffffffffffe6")).path("released").asBoolean());
   }
+
+  @Test
+  void anOrdinaryKeyNeitherHoldsALockNorIsHarmedByIt() throws IOException {
+    String key = "/keys/jobs/nightly/42";
+    put(key, "an order");
+    assertTrue(queue().path("holder").isMissingNode());
+    assertFalse(json(delete("/locks/jobs%2Fnightly?lease=42")).path("released").asBoolean());
+    assertFalse(
+        json(delete("/locks/jobs%2Fnightly?lease=42&token=1")).path("released").asBoolean());
+    post("/leases", "{\"ttl\":\"1h\",\"id\":\"42\"}");
+    assertError(409, "key_exists", post("/locks/jobs%2Fnightly", "{\"lease\":\"42\"}"));
+    put("/keys/jobs/nightly/db?lease=42", "attached to another lease than its name says");
+    assertEquals(3, acquire("{\"ttl\":\"30s\"}").path("token").asLong());
+    assertEquals("an order", get(key).text());
+  }
 }

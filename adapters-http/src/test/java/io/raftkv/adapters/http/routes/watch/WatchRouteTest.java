@@ -281,7 +281,7 @@ final class WatchRouteTest extends HttpTestCase {
 
   /** An EventSource gives up for good after any other status than 200. */
   @Test
-  void eventSourceOfABrowserIsToldToConnectAgain() throws IOException {
+  void anEventSourceIsToldToConnectAgain() throws IOException {
     String agent = "User-Agent: Mozilla/5.0 (X11; Linux x86_64) Firefox/140.0";
     String accept = "Accept: text/event-stream";
     String uncached = "Cache-Control: no-cache";
@@ -291,9 +291,8 @@ final class WatchRouteTest extends HttpTestCase {
     assertEquals("text/event-stream", response.header("Content-Type"));
     assertTrue(response.text().startsWith(": shutting_down: "), response.text());
     assertTrue(response.text().endsWith("\nretry: 1000\n\n"), response.text());
-    assertError(503, "shutting_down", get("/watch", accept, uncached));
+    assertEquals(200, get("/watch", "User-Agent: node", accept, uncached, "X-API-Key: k").status());
     assertError(503, "shutting_down", get("/watch", agent, accept)); // fetch()
-    assertError(503, "shutting_down", get("/watch", agent, accept, uncached, "X-API-Key: k"));
     assertError(400, "invalid_query", get("/watch?prefx=a", agent, accept, uncached));
   }
 

@@ -8,8 +8,11 @@ import io.raftkv.adapters.storage.snapshot.MalformedSnapshotException;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotValues;
 import io.raftkv.application.port.UnreadableBytesException;
+import io.raftkv.domain.access.Authors;
+import io.raftkv.domain.access.User;
 import io.raftkv.domain.history.HistoryPart;
 import io.raftkv.domain.history.HistoryRecord;
+import io.raftkv.domain.mvcc.Changes;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class HistoryDump extends HistoryCheck {
   private final DumpSink sink;
   private final Dump.Range range;
+  private final Authors authors = authors();
   private long shown;
   private @Nullable String firstDamage;
 
@@ -68,11 +72,27 @@ final class HistoryDump extends HistoryCheck {
         records.stream()
             .filter(record -> record.changes().index() >= range.fromIndex())
             .limit(range.limit() - shown)
+            .map(this::withUser)
             .toList();
     if (!wanted.isEmpty()) {
       sink.block(
           records.getFirst().to().revision(), records.getLast().to().revision(), bytes, wanted);
       shown += wanted.size();
     }
+  }
+
+  /** Returns the record with its user as the author, also if an API key has written it. */
+  private HistoryRecord withUser(HistoryRecord record) {
+    Changes of = record.changes();
+    User user = of.author() == null ? null : authors.user(of.author());
+    return user == null
+        ? record
+        : new HistoryRecord(
+            record.kind(),
+            record.from(),
+            record.to(),
+            new Changes(
+                of.revision(), of.index(), of.term(), of.atMillis(), of.changes(), user.id()),
+            record.events());
   }
 }

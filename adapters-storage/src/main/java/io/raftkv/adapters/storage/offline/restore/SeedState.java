@@ -26,9 +26,20 @@ final class SeedState implements Closeable {
 
   /** Creates a state that keeps about so many bytes of values in the heap. */
   SeedState(DataKeys keys, long heapBytes) {
-    values = new SpilledValues(keys, heapBytes);
-    machine =
-        new StateMachine(new Retention(0, 0), RequestLimits.STANDARD, values, ChangeListener.NONE);
+    this(new SpilledValues(keys, heapBytes, false), new Retention(0, 0));
+  }
+
+  private SeedState(SpilledValues values, Retention retention) {
+    this.values = values;
+    machine = new StateMachine(retention, RequestLimits.STANDARD, values, ChangeListener.NONE);
+  }
+
+  /** Returns a state that keeps the blocks of a folder's history, for {@link #writeWithHistory}. */
+  static SeedState withHistory(DataKeys keys) {
+    long heapBytes = Runtime.getRuntime().maxMemory();
+    return new SeedState(
+        new SpilledValues(keys, heapBytes / 4, true),
+        new Retention(Long.MAX_VALUE, heapBytes / 8, heapBytes / 8, Long.MAX_VALUE));
   }
 
   /** Returns the state that a recovery fills. */
@@ -65,6 +76,14 @@ final class SeedState implements Closeable {
       SnapshotHeader header = new SnapshotHeader(image.view(), System.currentTimeMillis());
       return snapshots.writeSeed(
           image, isNewStore ? header.asSeed(true) : header, List.of(), beforeNamed);
+    }
+  }
+
+  /** Writes the state of the same store with its history. */
+  SnapshotFolder.Stored writeWithHistory(SnapshotFolder snapshots) throws IOException {
+    try (StateImage image = machine.image()) {
+      SnapshotHeader header = new SnapshotHeader(image.view(), System.currentTimeMillis());
+      return snapshots.writeSeedWithBlocks(image, header);
     }
   }
 

@@ -5,13 +5,15 @@ import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.value.GroupValues;
 import io.raftkv.adapters.storage.value.ValueEnvironment;
 import io.raftkv.adapters.storage.value.ValueOptions;
+import io.raftkv.domain.history.BlockStore;
+import io.raftkv.domain.history.HistoryCodec;
 import io.raftkv.domain.key.Value;
-import io.raftkv.domain.mvcc.ValueStore;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,17 +21,58 @@ import org.jspecify.annotations.Nullable;
  * from the log or from a whole snapshot go to temporary files once a share of the heap is used. The
  * files have the data folder's encryption. For one thread.
  */
-final class SpilledValues implements ValueStore, Closeable {
+final class SpilledValues implements BlockStore.Source, Closeable {
   private static final ValueOptions OPTIONS = new ValueOptions(1 << 10, 64 << 20, 1, 4 << 20, 0);
 
   private final DataKeys keys;
   private final GroupValues files = new GroupValues(new ValueEnvironment(OPTIONS, Runnable::run));
+  private final boolean hasBlocks;
   private long heapBytesLeft;
   private @Nullable WorkFolder folder;
 
-  SpilledValues(DataKeys keys, long heapBytes) {
+  SpilledValues(DataKeys keys, long heapBytes, boolean hasBlocks) {
+    this.hasBlocks = hasBlocks;
     this.keys = keys;
     this.heapBytesLeft = heapBytes;
+  }
+
+  @Override
+  public @Nullable BlockStore blocks() {
+    return hasBlocks ? new Blocks(Objects.requireNonNull(files.blocks())) : null;
+  }
+
+  /** The blocks of the history, which share the room of the values. */
+  private final class Blocks implements BlockStore {
+    private final BlockStore usual;
+
+    Blocks(BlockStore usual) {
+      this.usual = usual;
+    }
+
+    @Override
+    public HistoryCodec codec() {
+      return usual.codec();
+    }
+
+    @Override
+    public int attachedBytes() {
+      return usual.attachedBytes();
+    }
+
+    @Override
+    public Value keepBlock(Value bytes) {
+      return keep(bytes);
+    }
+
+    @Override
+    public void writeBlock(Value kept) {
+      writeKept();
+    }
+
+    @Override
+    public void awaitRoom() {
+      files.awaitRoom();
+    }
   }
 
   @Override

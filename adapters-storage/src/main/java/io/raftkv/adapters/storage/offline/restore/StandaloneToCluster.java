@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Prepares the data folder of a standalone server for the first node of a cluster. One snapshot
- * then holds the whole state, and the log is moved aside.
+ * then holds the whole state with its history, and the log is moved aside.
  *
  * <p>A power failure leaves a folder that a standalone server can still use, or one that is ready.
  * Repeating the migration does no harm.
@@ -42,9 +42,14 @@ public final class StandaloneToCluster {
    * @param snapshot the path of the snapshot with the whole state
    * @param replayed the number of log entries that were in no snapshot before
    * @param logAside the new path of the log; null if there was no log to move
+   * @param historyLoss why the history was left out; null if the snapshot has it
    */
   public record Ready(
-      AppliedState state, String snapshot, long replayed, @Nullable String logAside) {}
+      AppliedState state,
+      String snapshot,
+      long replayed,
+      @Nullable String logAside,
+      @Nullable String historyLoss) {}
 
   /**
    * Prepares the data folder.
@@ -53,7 +58,8 @@ public final class StandaloneToCluster {
    */
   public static ToolResult<Ready> of(Path dataFolder, DataKeys keys, Progress progress)
       throws IOException {
-    try (SeedState state = new SeedState(keys)) {
+    boolean hasBlocks = Files.exists(dataFolder.resolve(DataDirectory.VALUES_ON_DISK));
+    try (SeedState state = hasBlocks ? SeedState.withHistory(keys) : new SeedState(keys)) {
       return OfflineFolder.change(
           dataFolder, Purpose.MIGRATE, keys, folder -> run(folder, state, progress));
     } catch (UnreadableValueException e) {
@@ -96,12 +102,25 @@ public final class StandaloneToCluster {
     SnapshotFolder snapshots = new SnapshotFolder(folder.snapshots());
     snapshots.setAside(found.skipped());
     snapshots.removeUnfinished();
-    SnapshotFolder.Stored newest =
-        found.snapshotIndex() == found.lastIndex()
-            ? snapshots.newestFirst().getFirst() // the recovery has just verified it
-            : state.write(snapshots, false, () -> {});
+    SnapshotFolder.Stored newest;
+    boolean hasBlocks = state.machine().history().hasBlocks();
+    String loss = hasBlocks ? null : "with all values in the heap, no snapshot has a history";
+    try {
+      newest =
+          found.snapshotIndex() == found.lastIndex()
+              ? snapshots.newestFirst().getFirst() // the recovery has just verified it
+              : hasBlocks
+                  ? state.writeWithHistory(snapshots)
+                  : state.write(snapshots, false, () -> {});
+    } catch (IOException e) {
+      if (!(e.getCause() instanceof UnreadableValueException)) {
+        throw e;
+      }
+      loss = e.getMessage(); // all current values were readable
+      newest = state.write(snapshots, false, () -> {});
+    }
     String aside = folder.found().hasStandaloneLog() ? moveLog(folder.found().path()) : null;
-    return new Ready(state.view(), snapshots.describe(newest), found.replayed(), aside);
+    return new Ready(state.view(), snapshots.describe(newest), found.replayed(), aside, loss);
   }
 
   /**

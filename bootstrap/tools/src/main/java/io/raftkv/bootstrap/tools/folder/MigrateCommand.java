@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
     name = "migrate",
     header = "Prepares a standalone server's data folder for a cluster.",
     description = {
-      "Reads the data folder of a stopped standalone server, as a start would, writes all data to"
+      "Reads the data folder of a stopped standalone server, as a start would, writes all data and their history to"
           + " one snapshot, and moves the log aside. The first node of a cluster can then start"
           + " with the folder. Nothing is deleted. If the command is interrupted, run it again.",
       ""
@@ -67,6 +67,10 @@ public final class MigrateCommand implements Callable<Integer> {
               + " server can still start with the folder");
     }
     tools.print(text(ready.state(), ready.snapshot(), ready.logAside()));
+    if (ready.historyLoss() != null) {
+      String line = "The history was left out, so nothing earlier can be undone: ";
+      tools.print(List.of(Quoted.line(line + ready.historyLoss())));
+    }
     return 0;
   }
 

@@ -197,7 +197,7 @@ public final class EtcdMaintenanceService extends MaintenanceGrpc.MaintenanceImp
 
   /** Only a success waits until the request is on disk. */
   private CompletableFuture<SnapshotReply> requestErasure(SnapshotReply reply) {
-    CompletableFuture<Boolean> saved = useCases.storedValues().requestDurableErasure();
+    CompletableFuture<Boolean> saved = useCases.storedValues().defragment();
     return reply instanceof SnapshotReply.Taken
         ? saved.thenApply(_ -> reply)
         : CompletableFuture.completedFuture(reply);

@@ -1,0 +1,58 @@
+// Configuration files such as YAML and .env. The server reads them, with the code of kvcli import.
+
+import { ask, Refused, sentence } from './api.js';
+import { asLatin1, fromBase64, toBase64 } from './bytes.js';
+import { nameBytes, nameOf } from './names.js';
+import { BadLine } from './records.js';
+
+/** @typedef {{entries: {line: number, key_base64: string, value_base64: string}[], losses: string[]}} Parsed */
+
+const HEAD_BYTES = 4096;
+
+/** @type {(method: string, path: string, options: object) => Promise<Response>} */
+const request = ask;
+
+/**
+ * Returns whether a file is for records.js. This is the rule of kvcli, in Format.detect.
+ * @param {File} file
+ */
+export async function isExport(file) {
+  const head = await file.slice(0, HEAD_BYTES).text();
+  return /\.(jsonl|ndjson)$/i.test(file.name) || /^\s*($|\{[ \t]*"((key|value)(_base64)?|ttl)")/.test(head);
+}
+
+/**
+ * @param {File} file
+ * @param {AbortSignal} signal
+ * @returns {Promise<Parsed>}
+ */
+async function parseAtServer(file, signal) {
+  try {
+    return await (await request('POST', 'import/parse', { query: { name: file.name }, body: file, signal })).json();
+  } catch (fault) {
+    if (!(fault instanceof Refused)) {
+      throw fault;
+    }
+    if (fault.status === 413) {
+      throw new Error('The file is larger than performance.max_request_size. Use kvcli import for it.', { cause: fault });
+    }
+    const [, line, reason] = /^Line (\d+): (.*)/s.exec(fault.message) ?? [];
+    throw line === undefined ? fault : new BadLine({ line: Number(line) }, sentence(reason));
+  }
+}
+
+/**
+ * Returns {records, losses}, with the keys below the prefix. Throws BadLine for a bad file.
+ * @param {File} file
+ * @param {string} prefix
+ * @param {AbortSignal} signal
+ */
+export async function parseConfiguration(file, prefix, signal) {
+  const read = await parseAtServer(file, signal);
+  const records = read.entries.map(({ line, key_base64: key, value_base64: value }) => {
+    const name = Uint8Array.from([...nameBytes(prefix), ...fromBase64(key)]);
+    const fields = { key_base64: toBase64(name), value_base64: value };
+    return { line, key: nameOf(name), id: asLatin1(name), fields, valueBytes: fromBase64(value).length };
+  });
+  return { records, losses: read.losses.map(sentence) };
+}
