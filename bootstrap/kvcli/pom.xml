@@ -13,6 +13,7 @@
   <properties><tests.parallelism>${concurrent.classes}</tests.parallelism></properties>
 
   <dependencies>
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-formats</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-time</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-trust</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bolt</artifactId></dependency>
@@ -21,6 +22,7 @@
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-terminal</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+    <dependency><groupId>io.github.java-diff-utils</groupId><artifactId>java-diff-utils</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>org.jline</groupId><artifactId>jline-reader</artifactId></dependency>
     <dependency><groupId>org.jline</groupId><artifactId>jline-terminal</artifactId></dependency>

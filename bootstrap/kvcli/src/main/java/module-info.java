@@ -5,8 +5,10 @@ module io.raftkv.client.cli {
   requires HdrHistogram;
   requires com.fasterxml.jackson.databind;
   requires info.picocli;
+  requires io.github.javadiffutils;
   requires io.raftkv.bolt;
   requires io.raftkv.client;
+  requires io.raftkv.formats;
   requires io.raftkv.protocol.etcd;
   requires io.raftkv.terminal;
   requires io.raftkv.time;

@@ -26,6 +26,7 @@ import io.raftkv.client.cli.command.kv.KeyCommands;
 import io.raftkv.client.cli.command.kv.ListCommand;
 import io.raftkv.client.cli.command.kv.RevertCommand;
 import io.raftkv.client.cli.command.kv.TxnCommand;
+import io.raftkv.client.cli.command.kv.UndoCommand;
 import io.raftkv.client.cli.command.kv.WatchCommand;
 import io.raftkv.client.cli.command.lock.ElectCommand;
 import io.raftkv.client.cli.command.lock.LeaseCommands;
@@ -62,6 +63,7 @@ final class Subcommands {
           command("history", HistoryCommand::new),
           command("changes", ChangesCommand::new),
           command("diff", DiffCommand::new),
+          command("undo", UndoCommand::new),
           command("revert", RevertCommand::new),
           command("du", DuCommand::new),
           command("stats", NodeCommands.Stats::new),

@@ -11,6 +11,7 @@ import io.raftkv.client.cli.migrate.etcd.EtcdStore;
 import io.raftkv.client.cli.migrate.raftkv.KeyRecord;
 import io.raftkv.client.cli.migrate.raftkv.RaftKvStore;
 import io.raftkv.client.cli.transport.ChangeFeed;
+import io.raftkv.client.cli.transport.HttpReply;
 import io.raftkv.client.cli.transport.HttpTransport;
 import io.raftkv.client.cli.transport.SseWatch;
 import io.raftkv.terminal.TaskProgress;
@@ -22,6 +23,9 @@ import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -38,7 +42,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Writes keys and values to a file, one JSON object per line, or to a running etcd.",
       "All keys of a shard are as of one revision. Times to live are exported as the time that"
-          + " is left. To copy the whole state for a new server, use kvcli backup.",
+          + " is left. A key with a lease gets the lease's time to live. To copy the whole state for a new server, use kvcli backup.",
       "With --to-etcd, the command copies the keys and leases to etcd, follows the changes"
           + " in RaftKV until you press Ctrl-C, and compares both sides. It exits with 1 if a"
           + " key is missing or different. Users and revisions stay behind."
@@ -160,6 +164,7 @@ public final class ExportCommand implements Runnable {
     private final HttpTransport server;
     private final TaskProgress progress;
     private final OutputStream out;
+    private final Map<String, Long> leases = new HashMap<>();
     private long written;
     private long revision;
 
@@ -192,6 +197,21 @@ public final class ExportCommand implements Runnable {
       return true;
     }
 
+    /**
+     * Returns a lease's time to live; a minute if it has just ended, or is hidden from the user.
+     */
+    private long millisOf(String lease) {
+      HttpReply reply = server.call("GET", "/leases/" + lease + "?keys=0", new byte[0]);
+      return reply.status() == 403 || reply.status() == 404
+          ? Duration.ofMinutes(1).toMillis()
+          : GoDuration.parse(reply.orFail().json().path("ttl").asText())
+              .orElseThrow(
+                  () ->
+                      new CliException(
+                          CliException.REFUSED, "the server's response cannot be read"))
+              .toMillis();
+    }
+
     private void write(JsonNode data, byte[] value) {
       String keyField = data.has("key_base64") ? "key_base64" : "key";
       String key = data.path(keyField).asText();
@@ -199,6 +219,10 @@ public final class ExportCommand implements Runnable {
           GoDuration.parse(data.path("ttl").asText())
               .map(found -> Math.max(1, found.toMillis()))
               .orElse(null);
+      if (data.hasNonNull("lease")) {
+        long ofLease = leases.computeIfAbsent(data.path("lease").asText(), this::millisOf);
+        left = left == null ? ofLease : Math.min(left, ofLease);
+      }
       try {
         out.write(PlainJson.of(KeyRecord.of(keyField, key, value, left).jsonFields()));
         out.write('\n');

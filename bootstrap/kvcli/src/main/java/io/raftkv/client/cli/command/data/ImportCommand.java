@@ -10,17 +10,23 @@ import io.raftkv.client.cli.migrate.StepProgress;
 import io.raftkv.client.cli.migrate.etcd.EtcdAccess;
 import io.raftkv.client.cli.migrate.etcd.EtcdSnapshot;
 import io.raftkv.client.cli.migrate.etcd.EtcdStore;
+import io.raftkv.client.cli.migrate.raftkv.ConfigurationImport;
 import io.raftkv.client.cli.migrate.raftkv.FileImport;
 import io.raftkv.client.cli.migrate.raftkv.ImportCheck;
 import io.raftkv.client.cli.migrate.raftkv.RaftKvStore;
 import io.raftkv.client.cli.migrate.raftkv.StoreImport;
+import io.raftkv.formats.Format;
 import io.raftkv.terminal.TaskProgress;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,13 +34,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * The {@code kvcli import} command, which writes the keys of an exported file, or those of etcd, to
- * RaftKV.
+ * The {@code kvcli import} command, which writes the keys of a file, a directory or etcd to RaftKV.
  */
 @Command(
     name = "import",
     description = {
-      "Writes the keys of a file from kvcli export, or of etcd, to the server.",
+      "Writes the keys of a file, a directory or etcd to the server.",
+      "The file is from kvcli export, or it is .properties, .env, YAML, JSON or Consul's export."
+          + " Nested names are joined by /, and values stay as they were typed. In a directory,"
+          + " each file is one key.",
       "All keys are checked against the server's limits before the first one is written. Other keys of the"
           + " server do not change, and times to live start again. If an import stops, the error message says how to"
           + " continue it.",
@@ -57,7 +65,7 @@ public final class ImportCommand implements Runnable {
   @Parameters(
       arity = "0..1",
       paramLabel = "FILE",
-      description = "file or pipe to import; - for the standard input")
+      description = "file, directory or pipe to import; - for the standard input")
   private @Nullable Path named;
 
   @Option(
@@ -72,7 +80,17 @@ public final class ImportCommand implements Runnable {
       description = "copy the keys of a file from etcdctl snapshot save")
   private @Nullable Path snapshot;
 
-  @Option(names = "--prefix", description = "only keys of etcd that begin with this text")
+  @Option(
+      names = "--format",
+      paramLabel = "NAME",
+      description =
+          "export, properties, env, yaml or json; default: by the file's name and beginning")
+  private @Nullable String formatName;
+
+  @Option(
+      names = "--prefix",
+      description =
+          "text to put before the keys of a configuration file or a directory; with etcd, only keys that begin with it")
   private String prefix = "";
 
   @Option(
@@ -82,7 +100,10 @@ public final class ImportCommand implements Runnable {
 
   @Mixin private final EtcdAccess etcd = new EtcdAccess();
 
-  @Option(names = "--dry-run", description = "only check the keys, and write nothing")
+  @Option(
+      names = "--dry-run",
+      description =
+          "check the keys, show what a configuration file would change, and write nothing")
   private boolean dryRun;
 
   @Option(
@@ -108,6 +129,7 @@ public final class ImportCommand implements Runnable {
 
   @Override
   public void run() {
+    refuseIf(formatName != null && named == null, "--format must", "a FILE");
     if (running != null) {
       refuseIf(named != null || skip != 0, "FILE and --skip do not", FROM);
       refuseIf(snapshot != null, FROM_FILE + " does not", FROM);
@@ -116,9 +138,8 @@ public final class ImportCommand implements Runnable {
       refuseIf(named != null || skip != 0, "another FILE and --skip do not", FROM_FILE);
       refuseIf(noFollow || etcd.isGiven(), "--no-follow and --etcd-… do not", FROM_FILE);
       importSnapshot(snapshot);
-    } else if (!prefix.isEmpty() || noFollow || etcd.isGiven()) {
-      throw new CliException(
-          CliException.USAGE, "--prefix, --no-follow and --etcd-… go with " + FROM + " URL");
+    } else if ((!prefix.isEmpty() && named == null) || noFollow || etcd.isGiven()) {
+      throw onlyWithEtcd();
     } else if (delete) {
       throw new CliException(CliException.USAGE, "--delete goes with " + FROM + " or " + FROM_FILE);
     } else if (named == null) {
@@ -127,6 +148,14 @@ public final class ImportCommand implements Runnable {
     } else {
       importFile(named);
     }
+  }
+
+  private static CliException onlyWithEtcd() {
+    return new CliException(
+        CliException.USAGE,
+        "--prefix, --no-follow and --etcd-… go with "
+            + FROM
+            + " URL; --prefix also with a configuration file, but not with an export");
   }
 
   private static void refuseIf(boolean given, String what, String option) {
@@ -195,10 +224,70 @@ public final class ImportCommand implements Runnable {
     if (skip < 0) {
       throw new CliException(CliException.USAGE, "--skip must be a number of lines, not " + skip);
     }
-    try (FileChannel input = SeekableInput.open(file, cli.in())) {
-      report("file", file.toString(), importLines(new FileImport(file, input, skip)), 0);
+    try {
+      if (Files.isDirectory(file)) {
+        refuseIf(formatName != null, "--format does not", "a directory");
+        importConfiguration(file, ConfigurationImport.ofDirectory(file, prefix));
+        return;
+      }
+      try (FileChannel input = SeekableInput.open(file, cli.in())) {
+        Format format = formatOf(file, input);
+        if (format != Format.EXPORT) {
+          importConfiguration(file, ConfigurationImport.ofFile(file, input, format, prefix));
+        } else if (prefix.isEmpty()) {
+          report("file", file.toString(), importLines(new FileImport(file, input, skip)), 0);
+        } else {
+          throw onlyWithEtcd();
+        }
+      }
     } catch (IOException e) {
       throw FileImport.unreadable(file, e);
+    }
+  }
+
+  private Format formatOf(Path file, FileChannel input) throws IOException {
+    ByteBuffer head = ByteBuffer.allocate(Format.HEAD_BYTES);
+    int count = Math.max(0, input.read(head, input.position()));
+    Optional<Format> format =
+        formatName != null
+            ? Format.named(formatName)
+            : Format.detect(String.valueOf(file.getFileName()), Arrays.copyOf(head.array(), count));
+    String unknown = formatName != null ? formatName : "of " + file;
+    return format.orElseThrow(
+        () ->
+            new CliException(
+                CliException.USAGE,
+                "the format %s is unknown; give --format with export, properties, env, yaml or json; nothing was written"
+                    .formatted(unknown)));
+  }
+
+  private void importConfiguration(Path source, ConfigurationImport keys) {
+    refuseIf(skip != 0, "--skip must", "a file from kvcli export");
+    keys.losses().forEach(loss -> cli.err().println("Warning: " + loss));
+    try (RaftKvStore to = new RaftKvStore(cli::connect)) {
+      if (!dryRun || isReachable(to)) {
+        var _ = new ImportCheck(to, ignoreQuota).run(keys, "", false);
+        if (dryRun) {
+          preview(source, keys, to);
+          return;
+        }
+        try (TaskProgress progress = cli.progress("Import", TaskProgress.Unit.KEYS)) {
+          keys.write(to, progress);
+        }
+      }
+    }
+    report("file", source.toString(), keys.keys(), 0);
+  }
+
+  private void preview(Path source, ConfigurationImport keys, RaftKvStore to) {
+    ImportPreview preview = new ImportPreview(cli, to);
+    keys.forEach(preview::show);
+    if (cli.json()) {
+      Map<String, Object> fields = jsonFields("file", source.toString(), keys.keys());
+      fields.putAll(preview.jsonFields());
+      cli.print(fields);
+    } else {
+      cli.out().println("'%s' is sound: %s".formatted(source, preview.totals()));
     }
   }
 
@@ -243,10 +332,13 @@ public final class ImportCommand implements Runnable {
     }
   }
 
+  private Map<String, Object> jsonFields(String kind, String source, long keys) {
+    return PlainJson.fields(kind, source, "count", keys, "dry_run", dryRun, "status", "success");
+  }
+
   private void report(String kind, String source, long keys, long deleted) {
     if (cli.json()) {
-      Map<String, Object> fields =
-          PlainJson.fields(kind, source, "count", keys, "dry_run", dryRun, "status", "success");
+      Map<String, Object> fields = jsonFields(kind, source, keys);
       if (delete) {
         fields.put("deleted", deleted);
       }

@@ -156,7 +156,9 @@ public final class TopCommand implements Runnable {
     if (row.has("port")) {
       address = (address.contains(":") ? "[" + address + "]" : address) + ":" + row.path("port");
     }
-    return row.has("user") ? row.path("user").asText() + "@" + address : address;
+    String key =
+        row.has("api_key") ? "/" + TerminalText.printable(row.path("api_key").asText()) : "";
+    return row.has("user") ? row.path("user").asText() + key + "@" + address : address;
   }
 
   private static String name(JsonNode row) {

@@ -85,7 +85,7 @@ public final class HistoryCommand implements Runnable {
       table.add(
           event.path("revision").asText(),
           time == null ? "-" : Moment.format(Instant.parse(time)),
-          event.path("author").asText("-"),
+          UndoCalls.author(event),
           event.path("kind").asText(),
           event.has("size") ? value(event) : "");
     }

@@ -41,7 +41,7 @@ final class PlanFile implements AutoCloseable {
   /**
    * The options with which a revert began.
    *
-   * @param to the moment as the user wrote it
+   * @param to the moment as the user wrote it; for an undo, the ids of its changes
    */
   record Goal(String to, Moment moment, boolean keepCreated, Instant began) {}
 

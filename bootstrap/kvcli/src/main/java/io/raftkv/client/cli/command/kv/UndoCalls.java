@@ -15,8 +15,8 @@ import java.time.InstantSource;
 import java.util.function.Consumer;
 
 /**
- * The requests of {@code changes}, {@code diff} and {@code revert}. They outlast a change of
- * leader.
+ * The requests of {@code changes}, {@code diff}, {@code revert} and {@code undo}. They outlast a
+ * change of leader.
  */
 final class UndoCalls implements AutoCloseable {
   private static final Duration OUTAGE_MAX = Duration.ofMinutes(1);
@@ -78,6 +78,17 @@ final class UndoCalls implements AutoCloseable {
     } while (!cursor.isEmpty());
   }
 
+  /** Passes what one change has done to the consumer, with old and new values, in pages. */
+  void diffOfChange(String prefix, String id, Consumer<JsonNode> pages) {
+    String target = encoding.target("/diff?prefix=", prefix, "&values=true&change=" + id);
+    String cursor = "";
+    do {
+      JsonNode page = call("GET", target + "&cursor=" + cursor, new byte[0], "changes");
+      pages.accept(page.path("changes"));
+      cursor = page.path("next_cursor").asText();
+    } while (!cursor.isEmpty());
+  }
+
   /** Returns a page of recent changes. Each of the parameters begins with an ampersand. */
   JsonNode changes(String prefix, String parameters) {
     return call(
@@ -113,11 +124,27 @@ final class UndoCalls implements AutoCloseable {
       throw new CliException(
           CliException.REFUSED, "the server's version has no " + missing + "; upgrade it");
     }
+    if (reply.json().path("error").asText().contains("unknown query parameter, change")) {
+      throw cannotUndo();
+    }
     JsonNode json = reply.orFail().json();
     if (!json.path(array).isArray()) {
       throw new CliException(CliException.REFUSED, "the server's response cannot be read");
     }
     return json;
+  }
+
+  static CliException cannotUndo() {
+    return new CliException(
+        CliException.REFUSED,
+        "the server's version cannot undo a single change; upgrade it, or use kvcli revert");
+  }
+
+  /** Returns the author of a change for people: its user, and the API key after a slash. */
+  static String author(JsonNode change) {
+    String key = change.path("api_key").asText();
+    return change.path("author").asText("-")
+        + (key.isEmpty() ? "" : "/" + TerminalText.printable(key));
   }
 
   /** Returns the key of a change for people. */

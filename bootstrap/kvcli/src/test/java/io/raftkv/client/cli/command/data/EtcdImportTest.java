@@ -326,7 +326,7 @@ final class EtcdImportTest {
       delimiter = '|',
       value = {
         "import                                        | 2 | name the FILE to import",
-        "import --prefix a FILE                        | 2 | go with --from-etcd URL",
+        "import --prefix a                             | 2 | go with --from-etcd URL",
         "import --from-etcd http://127.0.0.1:1 FILE    | 2 | do not go with --from-etcd",
         "import --delete FILE                          | 2 | --delete goes with --from-etcd",
         "import --from-etcd ftp://127.0.0.1            | 2 | must be http or https",

@@ -221,4 +221,28 @@ final class ExportImportTest {
       assertEquals(List.of(), server.requests());
     }
   }
+
+  @Test
+  void aKeyWithALeaseEndsAfterAnImportToo() throws IOException {
+    String events =
+        initial("a", "\"value\":\"\",\"lease\":\"a1\"", 1)
+            + initial("b", "\"value\":\"\",\"lease\":\"a1\",\"ttl\":\"2s\"", 2)
+            + initial("c", "\"value\":\"\",\"lease\":\"b2\"", 3)
+            + EventServer.event("progress", "3", "{\"revision\":3}");
+    try (CannedServer server =
+        CannedServer.responding(
+            request ->
+                request.startsWith("GET /leases/b2")
+                    ? new Reply(404, "{\"code\":\"lease_not_found\"}")
+                    : Reply.ok(
+                        request.startsWith("GET /leases/a1") ? "{\"ttl\":\"5m0s\"}" : events))) {
+      assertEquals(
+          """
+          {"key":"a","value":"","ttl":300000}
+          {"key":"b","value":"","ttl":2000}
+          {"key":"c","value":"","ttl":60000}
+          """,
+          cli(server, "export", "-").out());
+    }
+  }
 }

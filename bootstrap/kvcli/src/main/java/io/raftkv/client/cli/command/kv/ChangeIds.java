@@ -1,0 +1,73 @@
+package io.raftkv.client.cli.command.kv;
+
+import io.raftkv.client.cli.io.CliException;
+import io.raftkv.client.cli.io.TerminalText;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** A list of changes as people write it, such as {@code 4712,4715..4790,3:88}. */
+final class ChangeIds {
+  private static final int CHANGES_MAX = 1_000_000;
+  private static final Pattern PART =
+      Pattern.compile("((?:[0-9]{1,18}:)?)([1-9][0-9]{0,17})(?:\\.\\.([1-9][0-9]{0,17}))?");
+
+  /** The revisions by the text before them, which names their shard. */
+  private final Map<String, NavigableSet<Long>> revisions = new TreeMap<>();
+
+  private int count;
+
+  /** Adds the changes that a text names. An empty text names none. */
+  ChangeIds add(String text) {
+    for (String part : text.isEmpty() ? new String[0] : text.split(",", -1)) {
+      Matcher range = PART.matcher(part);
+      long first = range.matches() ? Long.parseLong(range.group(2)) : 0;
+      long last = first == 0 || range.group(3) == null ? first : Long.parseLong(range.group(3));
+      if (first == 0 || last < first || last - first >= CHANGES_MAX - count) {
+        throw new CliException(
+            CliException.USAGE,
+            "--change is an id from kvcli changes --json, or a list such as 4712,4715..4790; not '"
+                + TerminalText.printable(part)
+                + "'");
+      }
+      Set<Long> ofShard = revisions.computeIfAbsent(range.group(1), _ -> new TreeSet<>());
+      for (long revision = first; revision <= last; revision++) {
+        count += ofShard.add(revision) ? 1 : 0;
+      }
+    }
+    return this;
+  }
+
+  boolean isEmpty() {
+    return count == 0;
+  }
+
+  /** Returns the single ids, the newest of each shard first. */
+  List<String> newestFirst() {
+    List<String> ids = new ArrayList<>();
+    revisions.forEach((shard, all) -> all.reversed().forEach(one -> ids.add(shard + one)));
+    return ids;
+  }
+
+  @Override
+  public String toString() {
+    List<String> parts = new ArrayList<>();
+    revisions.forEach(
+        (shard, all) -> {
+          long first = 0;
+          for (long one : all) {
+            first = all.contains(one - 1) ? first : one;
+            if (!all.contains(one + 1)) {
+              parts.add(shard + first + (one == first ? "" : ".." + one));
+            }
+          }
+        });
+    return String.join(",", parts);
+  }
+}

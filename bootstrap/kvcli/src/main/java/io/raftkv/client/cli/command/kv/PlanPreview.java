@@ -1,0 +1,121 @@
+package io.raftkv.client.cli.command.kv;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.client.cli.context.CliContext;
+import io.raftkv.client.cli.io.PlainJson;
+import io.raftkv.client.cli.io.ValueDiff;
+import io.raftkv.client.cli.transport.KeyEncoding;
+import java.util.Base64;
+import org.jspecify.annotations.Nullable;
+
+/** Prints the keys of a revert or an undo, and counts them. */
+final class PlanPreview {
+  static final String CHANGED = "it has changed since the plan";
+
+  /** The number of keys that a plan shows, except in a dry run. As many removals are shown too. */
+  private static final int SHOWN_MAX = 20;
+
+  private final CliContext cli;
+  private final KeyEncoding encoding;
+  private final boolean showsAll;
+  private long restore;
+  private long reset;
+  private long remove;
+  private long shown;
+  private long skipped;
+
+  PlanPreview(CliContext cli, KeyEncoding encoding, boolean showsAll) {
+    this.cli = cli;
+    this.encoding = encoding;
+    this.showsAll = showsAll;
+  }
+
+  long planned() {
+    return restore + reset + remove;
+  }
+
+  long skipped() {
+    return skipped;
+  }
+
+  /** Adds a key that the plan writes. A change that has its new value is shown as a diff. */
+  void show(JsonNode received) {
+    JsonNode change = encoding.recoded(received);
+    String action = count(change);
+    boolean isEarly = planned() <= SHOWN_MAX || (!change.hasNonNull("old") && remove <= SHOWN_MAX);
+    if (cli.json() && showsAll) {
+      cli.out().println(change);
+    } else if (!cli.json() && (showsAll || isEarly)) {
+      shown++;
+      cli.out().println(action + UndoCalls.key(change));
+      if (change.has("new")) {
+        ValueDiff.lines(valueOf(change.path("new")), valueOf(change.path("old")))
+            .forEach(line -> cli.out().println("  " + line));
+      }
+    }
+  }
+
+  private static byte @Nullable [] valueOf(JsonNode version) {
+    return version.isObject()
+        ? Base64.getDecoder().decode(version.path("value_base64").asText())
+        : null;
+  }
+
+  /** Counts a change, and returns the word for its undoing. */
+  private String count(JsonNode change) {
+    return switch (change.path("kind").asText()) {
+      case "deleted" -> {
+        restore++;
+        yield "restore  ";
+      }
+      case "created" -> {
+        remove++;
+        yield "remove   ";
+      }
+      default -> {
+        reset++;
+        yield "reset    ";
+      }
+    };
+  }
+
+  /**
+   * Adds a key that is left as it is.
+   *
+   * @param ifChanged the words for the obstacle {@code changed}
+   */
+  void skip(JsonNode received, String ifChanged) {
+    JsonNode change = encoding.recoded(received);
+    skipped++;
+    String obstacle = change.path("obstacle").asText();
+    String why =
+        switch (obstacle) {
+          case "changed" -> ifChanged;
+          case "lease_ended" -> "its lease has ended";
+          case "expired" -> "its time to live is over";
+          case "forbidden" -> "you may not write it";
+          case "too_large" -> "it exceeds the server's limits";
+          case "maybe_created" -> "it may have been created anew; upgrade the server to find out";
+          default -> obstacle;
+        };
+    cli.out()
+        .println(cli.json() ? change.toString() : "skip     " + UndoCalls.key(change) + ": " + why);
+  }
+
+  /** Prints the numbers. The plan's goal is a field in JSON, and a title otherwise. */
+  void printTotals(String field, String value, String title) {
+    if (cli.json()) {
+      cli.print(
+          PlainJson.fields(
+              field, value, "restore", restore, "reset", reset, "remove", remove, "skip", skipped));
+      return;
+    }
+    if (planned() > shown) {
+      cli.out().println("... and " + (planned() - shown) + " more; --dry-run lists all");
+    }
+    cli.out()
+        .println(
+            "Plan for %s: %s to restore, %s to reset, %s to remove, %s to skip"
+                .formatted(title, restore, reset, remove, skipped));
+  }
+}

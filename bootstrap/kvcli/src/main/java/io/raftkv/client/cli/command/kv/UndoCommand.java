@@ -1,0 +1,160 @@
+package io.raftkv.client.cli.command.kv;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.client.cli.context.CliContext;
+import io.raftkv.client.cli.io.CliException;
+import io.raftkv.client.cli.io.Moment;
+import io.raftkv.client.cli.transport.KeyEncoding;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The {@code kvcli undo} command, which takes back one row of {@code kvcli changes}. */
+@Command(
+    name = "undo",
+    description = {
+      "Takes back one change, and keeps the later ones. By default that is the newest change.",
+      "It shows the values as a diff, and asks. A key that has changed again is named and left alone; the exit code is then 1.",
+      "If it stops, run it again: the plan stays in $XDG_STATE_HOME/raftkv/undos until it is done."
+    })
+public final class UndoCommand implements Runnable {
+  /** With so many keys at least, the server lists only the steps of deletions. */
+  private static final String ONLY_DELETIONS = "&min_keys=999999999";
+
+  private final CliContext cli;
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "PREFIX",
+      description = "only keys that begin with this text; default all keys")
+  private String prefix = "";
+
+  @Option(
+      names = "--time",
+      paramLabel = "TIME",
+      description = "the change with this TIME in kvcli changes or kvcli history")
+  private @Nullable String time;
+
+  @Option(
+      names = "--change",
+      paramLabel = "ID",
+      description =
+          "the change with this revision, or this id in kvcli changes --json; also a list such as"
+              + " 4712,4715..4790")
+  private @Nullable String change;
+
+  @Option(names = "--dry-run", description = "show the whole plan, and change nothing")
+  private boolean dryRun;
+
+  @Option(names = "--yes", description = "do not ask")
+  private boolean yes;
+
+  @Option(names = "--abandon", description = "give up an unfinished undo, and delete its plan")
+  private boolean abandon;
+
+  @Option(names = KeyEncoding.OPTION, description = KeyEncoding.HELP)
+  private boolean base64;
+
+  public UndoCommand(CliContext cli) {
+    this.cli = cli;
+  }
+
+  @Override
+  public void run() {
+    if ((time != null && change != null) || (abandon && dryRun)) {
+      throw new CliException(
+          CliException.USAGE, "give one of --time and --change, and --abandon without --dry-run");
+    }
+    if ("".equals(change)) { // from a script whose variable is empty
+      throw new CliException(CliException.USAGE, "--change is empty");
+    }
+    if (cli.isShell() && !yes && !dryRun) {
+      throw new CliException(CliException.USAGE, "in the shell, give --dry-run or --yes");
+    }
+    ChangeIds named = change == null ? null : new ChangeIds().add(change);
+    Instant at = time == null ? null : Moment.parseTime("--time", time, UndoCalls.clockOf(cli));
+    Predicate<PlanFile.Goal> continues =
+        goal ->
+            named == null
+                ? at == null || at.equals(goal.moment().time())
+                : goal.to().equals(named.toString());
+    new PlanRun(cli, PlanRun.Kind.UNDO, prefix, KeyEncoding.of(base64), dryRun, yes)
+        .perform(
+            run -> {
+              if (abandon) {
+                run.abandon();
+              } else if (!run.resume(continues, UndoCommand::choices)) {
+                ChangeIds ids = named == null ? find(run.server(), at) : named;
+                run.begin(
+                    new PlanFile.Goal(ids.toString(), new Moment(at, 0), false, Instant.now()),
+                    pages ->
+                        ids.newestFirst()
+                            .forEach(id -> run.server().diffOfChange(prefix, id, pages)),
+                    UndoCommand::choices);
+              }
+            });
+  }
+
+  private static String choices(PlanFile.Goal goal) {
+    return "continue the undo without --time and --change, or give it up with --abandon";
+  }
+
+  /** Finds the row with the time, or else the newest one, and says which it is. */
+  private ChangeIds find(UndoCalls server, @Nullable Instant at) {
+    JsonNode row = at == null ? new ChangeRows(server, prefix, "").next() : rowAt(server, at);
+    if (row == null) {
+      throw new CliException(
+          CliException.REFUSED,
+          "the history has no such change; kvcli changes lists those that it has, with their times");
+    }
+    if (!row.has("id")) {
+      throw UndoCalls.cannotUndo();
+    }
+    if (!cli.json()) {
+      cli.out().println(describe(row));
+    }
+    return new ChangeIds().add(row.path("id").asText());
+  }
+
+  private @Nullable JsonNode rowAt(UndoCalls server, Instant at) {
+    List<JsonNode> rows =
+        rowsAt(at, new ChangeRows(server, prefix, "&since=" + at + "&until=" + at));
+    if (rows.size() > 1) {
+      throw new CliException(
+          CliException.REFUSED,
+          "several changes have this time; name one with --change, or give a longer PREFIX\n  "
+              + rows.stream().map(UndoCommand::describe).collect(Collectors.joining("\n  ")));
+    }
+    if (rows.isEmpty() || !rows.getFirst().path("bulk_delete").asBoolean()) {
+      return rows.isEmpty() ? null : rows.getFirst();
+    }
+    // The further steps of a deletion have later times.
+    return rowsAt(at, new ChangeRows(server, prefix, "&since=" + at + ONLY_DELETIONS)).stream()
+        .filter(row -> row.path("bulk_delete").asBoolean())
+        .findFirst()
+        .orElse(null);
+  }
+
+  private static List<JsonNode> rowsAt(Instant at, ChangeRows rows) {
+    return Stream.generate(rows::next)
+        .takeWhile(Objects::nonNull)
+        .filter(row -> ChangeRows.timeOf(row).equals(at))
+        .toList();
+  }
+
+  private static String describe(JsonNode row) {
+    return "Change %s at %s%s: %s"
+        .formatted(
+            row.path("id").asText(),
+            Moment.format(ChangeRows.timeOf(row)),
+            row.hasNonNull("author") ? " by " + UndoCalls.author(row) : "",
+            ChangeRows.counts(row));
+  }
+}

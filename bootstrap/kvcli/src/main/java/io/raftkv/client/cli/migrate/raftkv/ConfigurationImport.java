@@ -1,0 +1,170 @@
+package io.raftkv.client.cli.migrate.raftkv;
+
+import com.google.protobuf.ByteString;
+import io.raftkv.client.cli.io.CliException;
+import io.raftkv.client.cli.io.TerminalText;
+import io.raftkv.client.cli.migrate.KeyState;
+import io.raftkv.formats.ConfigurationFile;
+import io.raftkv.formats.Format;
+import io.raftkv.terminal.TaskProgress;
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemLoopException;
+import java.nio.file.FileVisitOption;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** The import of a configuration file or a directory, whose keys are all in memory. */
+public final class ConfigurationImport implements ImportCheck.Keys {
+  /** The largest file, and the most bytes in all files of a directory. */
+  private static final int BYTES_MAX = 64 << 20;
+
+  private static final long MEMORY_BYTES_MAX = 256L << 20;
+
+  private final List<KeyState> keys;
+  private final List<String> losses;
+
+  private ConfigurationImport(List<KeyState> keys, List<String> losses) {
+    this.keys = keys;
+    this.losses = losses;
+  }
+
+  /** Reads a file, and puts the prefix before its keys. */
+  public static ConfigurationImport ofFile(
+      Path file, FileChannel input, Format format, String prefix) throws IOException {
+    byte[] bytes = Channels.newInputStream(input).readNBytes(BYTES_MAX + 1);
+    refuseTooLarge(file, bytes.length);
+    ByteString before = ByteString.copyFromUtf8(prefix);
+    return switch (ConfigurationFile.read(format, bytes, MEMORY_BYTES_MAX)) {
+      case ConfigurationFile.Refused(int line, String reason) ->
+          throw refusal("line %d of %s: %s".formatted(line, file, TerminalText.printable(reason)));
+      case ConfigurationFile.Read read ->
+          new ConfigurationImport(
+              read.entries().stream()
+                  .map(each -> key(before.concat(ByteString.copyFrom(each.key())), each.value()))
+                  .toList(),
+              read.losses());
+    };
+  }
+
+  /** Reads each file below a directory as the value of a key that is the prefix and its path. */
+  public static ConfigurationImport ofDirectory(Path directory, String prefix) throws IOException {
+    DirectoryReader reader = new DirectoryReader(directory, prefix);
+    Files.walkFileTree(directory, Set.of(FileVisitOption.FOLLOW_LINKS), Integer.MAX_VALUE, reader);
+    reader.keys.sort(
+        Comparator.comparing(KeyState::key, ByteString.unsignedLexicographicalComparator()));
+    return new ConfigurationImport(
+        reader.keys,
+        reader.hasHidden ? List.of("names that begin with a dot are left out") : List.of());
+  }
+
+  private static final class DirectoryReader extends SimpleFileVisitor<Path> {
+    private final Path root;
+    private final String prefix;
+    private final List<KeyState> keys = new ArrayList<>();
+    private long bytes;
+    private boolean hasHidden;
+
+    DirectoryReader(Path root, String prefix) {
+      this.root = root;
+      this.prefix = prefix;
+    }
+
+    @Override
+    public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
+      return isHidden(directory) ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
+    }
+
+    @Override
+    public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+      String name = root.relativize(file).toString();
+      String shown = TerminalText.printable(file.toString());
+      if (isHidden(file)) {
+        return FileVisitResult.CONTINUE;
+      }
+      if (!attributes.isRegularFile()) {
+        throw refusal(shown + " is neither a file nor a directory");
+      }
+      if (name.contains("\ufffd")) {
+        throw refusal("the name of " + shown + " is not text in the encoding of your locale");
+      }
+      bytes += name.length() + attributes.size();
+      refuseTooLarge(root, bytes);
+      try {
+        keys.add(key(ByteString.copyFromUtf8(prefix + name), Files.readAllBytes(file)));
+      } catch (IOException e) {
+        return visitFileFailed(file, e);
+      }
+      return FileVisitResult.CONTINUE;
+    }
+
+    @Override
+    public FileVisitResult visitFileFailed(Path file, IOException why) {
+      if (isHidden(file)) {
+        return FileVisitResult.CONTINUE;
+      }
+      throw why instanceof FileSystemLoopException
+          ? refusal(TerminalText.printable(file.toString()) + " is a link to a directory above it")
+          : FileImport.unreadable(file, why);
+    }
+
+    private boolean isHidden(Path path) {
+      boolean isHidden = !path.equals(root) && String.valueOf(path.getFileName()).startsWith(".");
+      hasHidden |= isHidden;
+      return isHidden;
+    }
+  }
+
+  private static KeyState key(ByteString key, byte[] value) {
+    return new KeyState(key, ByteString.copyFrom(value), 0, 0);
+  }
+
+  private static void refuseTooLarge(Path source, long bytes) {
+    if (bytes > BYTES_MAX) {
+      throw refusal(
+          "%s has more than %d MiB; import it in parts".formatted(source, BYTES_MAX >> 20));
+    }
+  }
+
+  private static CliException refusal(String why) {
+    return new CliException(CliException.USAGE, why + "; nothing was written");
+  }
+
+  public int keys() {
+    return keys.size();
+  }
+
+  /** Returns sentences on what the source has besides the keys. */
+  public List<String> losses() {
+    return losses;
+  }
+
+  @Override
+  public void forEach(Consumer<KeyState> each) {
+    keys.forEach(each);
+  }
+
+  public void write(RaftKvStore to, TaskProgress progress) {
+    progress.setTotal(keys.size());
+    for (int from = 0; from < keys.size(); from += to.keysAtOnce()) {
+      progress.setDone(from);
+      try {
+        var _ = to.write(keys.subList(from, Math.min(keys.size(), from + to.keysAtOnce())));
+      } catch (CliException error) {
+        throw new CliException(
+            error instanceof RaftKvStore.Busy ? CliException.REFUSED : error.exitCode(),
+            "%s; at least %d of %d keys were written; repeat the import"
+                .formatted(error.text(), from, keys.size()));
+      }
+    }
+  }
+}

@@ -1,0 +1,111 @@
+package io.raftkv.client.cli.command.data;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.client.cli.Ended;
+import io.raftkv.client.cli.io.CliException;
+import io.raftkv.client.cli.transport.CannedServer;
+import io.raftkv.client.cli.transport.CannedServer.Reply;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests of the import of configuration files and directories. */
+final class ConfigurationImportTest {
+  @TempDir private Path folder;
+
+  private static Ended cli(CannedServer server, String... arguments) {
+    return Ended.of(Map.of("RAFTKV_SERVER", "127.0.0.1:" + server.port()), arguments);
+  }
+
+  private String file(String name, String text) throws IOException {
+    Path file = folder.resolve(name);
+    Files.createDirectories(Objects.requireNonNull(file.getParent()));
+    return Files.writeString(file, text).toString();
+  }
+
+  private static String batch(String... keysAndValues) {
+    List<String> puts = new ArrayList<>();
+    for (int i = 0; i < keysAndValues.length; i += 2) {
+      puts.add(
+          "{\"op\":\"put\",\"key\":\"%s\",\"value\":\"%s\"}"
+              .formatted(keysAndValues[i], keysAndValues[i + 1]));
+    }
+    return "POST /batch {\"operations\":[" + String.join(",", puts) + "]}";
+  }
+
+  @Test
+  void writesAFileBelowThePrefix() throws IOException {
+    String file = file("app.yml", "db:\n  port: 010\n  tls: no\n");
+    try (CannedServer server = CannedServer.http("127.0.0.1", "{}")) {
+      assertEquals(
+          new Ended(0, "Imported 2 keys from '" + file + "'\n", ""),
+          cli(server, "import", "--prefix", "app/", file));
+      assertEquals(List.of(batch("app/db/port", "010", "app/db/tls", "no")), server.writes());
+    }
+  }
+
+  @Test
+  void aDryRunShowsWhatWouldChange() throws IOException {
+    String file = file("settings", "same=1\nother=new\nfresh=x\n");
+    try (CannedServer server =
+        CannedServer.responding(
+            request ->
+                switch (request.strip()) {
+                  case "GET /keys/same" -> Reply.ok("1");
+                  case "GET /keys/other" -> Reply.ok("old");
+                  case "GET /keys/fresh" -> new Reply(404, "{}");
+                  default -> Reply.ok("{}");
+                })) {
+      assertEquals(
+          new Ended(
+              0,
+              "change   other\n  -old\n  +new\ncreate   fresh\n  +x\n'%s' is sound: 1 to create, 1 to change, 1 unchanged\n"
+                  .formatted(file),
+              ""),
+          cli(server, "import", "--dry-run", "--format", "properties", file));
+      assertEquals(List.of(), server.writes());
+    }
+  }
+
+  @Test
+  void eachFileOfADirectoryIsAKey() throws IOException {
+    file("b/c.txt", "2");
+    file("a", "1");
+    file(".git/config", "no");
+    try (CannedServer server = CannedServer.http("127.0.0.1", "{}")) {
+      Ended ended = cli(server, "import", "--prefix", "p/", folder.toString());
+      assertEquals("Warning: names that begin with a dot are left out\n", ended.err());
+      assertEquals(List.of(batch("p/a", "1", "p/b/c.txt", "2")), server.writes());
+
+      Files.createSymbolicLink(folder.resolve("b/up"), folder);
+      assertTrue(cli(server, "import", folder.toString()).err().contains("a directory above it"));
+    }
+  }
+
+  @Test
+  void aBadFileIsRefusedBeforeAnyRequest() throws IOException {
+    String bad = file(".env", "A=1\noops\n");
+    try (CannedServer server = CannedServer.http("127.0.0.1", "{}")) {
+      assertEquals(
+          new Ended(
+              CliException.USAGE,
+              "",
+              "Error: line 2 of " + bad + ": it is not NAME=value; nothing was written\n"),
+          cli(server, "import", bad));
+      assertTrue(cli(server, "import", file("a.ini", "a=1")).err().contains("give --format"));
+      String export = file("a.json", "{\"key\":\"a\",\"value\":\"1\"}");
+      assertTrue(
+          cli(server, "import", "--prefix", "p", export).err().contains("not with an export"));
+      assertTrue(cli(server, "import", "--format", "ini", bad).err().contains("ini is unknown"));
+      assertEquals(List.of(), server.requests());
+    }
+  }
+}

@@ -1,0 +1,126 @@
+package io.raftkv.client.cli.command.kv;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.client.cli.Ended;
+import io.raftkv.client.cli.transport.CannedServer;
+import io.raftkv.client.cli.transport.CannedServer.Reply;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests of {@code kvcli undo}. */
+final class UndoCommandTest {
+  private static final String PLAN =
+      """
+      {"changes":[
+        {"key":"a","kind":"changed","old":{"value_base64":"eAox"},"new":{"value_base64":"eAoy"}},
+        {"key":"b","kind":"created","old":null,"new":{"value_base64":"G1sySg=="}},
+        {"key":"c","kind":"deleted","old":{"value_base64":"/w=="},"new":null},
+        {"key":"d","kind":"changed","old":{},"new":{},"obstacle":"changed"}]}""";
+
+  @TempDir Path home;
+  private volatile String rows = row(7, 9, false);
+  private volatile Reply written =
+      Reply.ok("{\"reverted\":3,\"skipped\":[],\"change_ids\":[\"12\"]}");
+
+  private static String row(int id, int second, boolean isStep) {
+    return "{'id':'%s','time':'%s','author':'ann','api_key':'ci','deleted':4,'bulk_delete':%s}"
+        .formatted(id, Instant.ofEpochSecond(second), isStep)
+        .replace('\'', '"');
+  }
+
+  private CannedServer server() throws IOException {
+    return CannedServer.responding(
+        request -> {
+          if (request.startsWith("GET /changes")) {
+            return Reply.ok("{\"changes\":[" + rows + "]}");
+          }
+          return request.startsWith("POST") ? written : Reply.ok(PLAN);
+        });
+  }
+
+  private Ended run(CannedServer server, String line) {
+    return Ended.of(
+        Map.of("RAFTKV_SERVER", "127.0.0.1:" + server.port(), "HOME", home.toString()),
+        line.split(" "));
+  }
+
+  private static List<String> changesAskedFor(CannedServer server) {
+    return server.requests().stream()
+        .filter(request -> request.startsWith("GET /diff"))
+        .map(request -> request.replaceAll(".*change=([0-9:]+).*", "$1"))
+        .toList();
+  }
+
+  @Test
+  void showsRemovalsFirstAndValuesAsADiffAndNamesConflicts() throws IOException {
+    try (CannedServer server = server()) {
+      Ended ended = run(server, "undo --yes");
+      assertEquals(1, ended.code());
+      assertLinesMatch(
+          List.of(
+              "Change 7 at \\S+ by ann/ci: 4 deleted",
+              "remove   b",
+              "  -[^\\e]+2J",
+              "reset    a",
+              "   x",
+              "  -2",
+              "  +1",
+              "restore  c",
+              "  +(1 bytes)",
+              "skip     d: it has changed again since",
+              "Plan for change 7: 1 to restore, 1 to reset, 1 to remove, 1 to skip",
+              "Reverted 3 keys; kvcli undo --change 12 takes that back"),
+          ended.out().lines().toList());
+      assertFalse(server.writes().getFirst().matches(".*(\"new\"|\"d\").*"));
+    }
+  }
+
+  @Test
+  void aTimeNamesAllStepsOfADeletionButNoOtherChange() throws IOException {
+    rows = String.join(",", row(6, 11, true), row(5, 10, false), row(4, 10, true), row(3, 9, true));
+    try (CannedServer server = server()) {
+      assertEquals(0, run(server, "undo --dry-run --time 1970-01-01T00:00:09Z").code());
+      assertEquals(List.of("6", "4", "3"), changesAskedFor(server));
+      rows = row(2, 9, false) + "," + row(1, 9, false);
+      assertTrue(run(server, "undo --time 1970-01-01T00:00:09Z").err().contains("Change 1 at"));
+      assertTrue(run(server, "undo --time 1970-01-01T00:00:08Z").err().contains("no such change"));
+      assertEquals(List.of(), server.writes());
+    }
+  }
+
+  @Test
+  void takesListsOfChanges() throws IOException {
+    try (CannedServer server = server()) {
+      assertTrue(run(server, "undo --dry-run --change 3:8,5,3..4").out().contains("3..5,3:8:"));
+      assertEquals(List.of("5", "4", "3", "3:8"), changesAskedFor(server));
+      for (String wrong : List.of("0", "5..4", "1,", "1..99999999", "x")) {
+        assertEquals(2, run(server, "undo --change " + wrong).code(), wrong);
+      }
+    }
+  }
+
+  /** The newest change is by then the undo's own first write. */
+  @Test
+  void aRepeatedCommandContinuesItsPlan() throws IOException {
+    Reply done = written;
+    written = new Reply(507, "{\"code\":\"store_full\",\"error\":\"full\"}");
+    try (CannedServer server = server()) {
+      assertTrue(run(server, "undo --yes").err().contains("The plan stays in"));
+      assertTrue(run(server, "undo --yes --change 8").err().contains("nothing was changed"));
+      rows = row(8, 10, false);
+      written = done;
+      assertEquals(0, run(server, "undo --yes").code());
+      assertEquals(List.of("7"), changesAskedFor(server));
+      assertEquals(1, run(server, "undo --abandon --yes").code());
+    }
+  }
+}
