@@ -28,15 +28,23 @@ final class EveryOperationTest {
 
   @Test
   void httpServesEveryRequest() {
-    // HTTP compacts by CompactAll.
-    assertEquals(Set.of("Compact"), requestsNotMadeIn(House.classes("adapters-http")));
+    // HTTP compacts by CompactAll, and reads a revision through ChangeDiff.
+    assertEquals(
+        Set.of("Compact", "ReadRevision"), requestsNotMadeIn(House.classes("adapters-http")));
   }
 
   @Test
   void grpcServesEveryRequest() {
     // A batch is a transaction there. Only HTTP has the others.
     assertEquals(
-        Set.of("Batch", "BumpRevision", "CompactAll", "History", "ListChanges", "ListSizes"),
+        Set.of(
+            "Batch",
+            "BumpRevision",
+            "CompactAll",
+            "History",
+            "ListChanges",
+            "ListSizes",
+            "ReadRevision"),
         requestsNotMadeIn(House.classes("adapters-grpc")));
   }
 

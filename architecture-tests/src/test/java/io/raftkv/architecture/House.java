@@ -47,6 +47,7 @@ final class House {
           "bootstrap/tools",
           "bootstrap/trust",
           "bootstrap/embedded",
+          "application/formats",
           "application/testkit",
           "application/time",
           "architecture-tests/history",

@@ -144,7 +144,7 @@ final class WallsTest {
     onlyOneUses("io.raftkv.adapters.raft..", "org.apache.ratis..");
     onlyOneUses("io.raftkv.adapters.http..", "io.undertow..", "org.xnio..");
     onlyOneUses("io.raftkv.adapters.backup..", "com.exceptionfactory..");
-    onlyOneUses("io.raftkv.bootstrap..", "dagger..", "org.yaml..");
+    onlyOneUses("io.raftkv.bootstrap..", "dagger..");
     onlyOneUses("io.raftkv.bootstrap.access..", "com.auth0..", "io.github.bucket4j..");
     onlyOneUses("io.raftkv.adapters.storage.codec..", "io.airlift..");
     onlyOneUses("io.raftkv.terminal..", "me.tongfei..");
@@ -156,6 +156,7 @@ final class WallsTest {
   void someLibrariesAreUsedBySeveralPackages() {
     String access = "io.raftkv.bootstrap.access..";
     onlyTheseUse("com.github.benmanes..", "io.raftkv.adapters.storage..", access);
+    onlyTheseUse("org.yaml..", "io.raftkv.bootstrap..", "io.raftkv.formats..");
     onlyTheseUse("software.amazon..", "io.raftkv.adapters.backup..", "io.raftkv.adapters.keys..");
     onlyTheseUse(
         "io.grpc..",
@@ -163,7 +164,11 @@ final class WallsTest {
         "io.raftkv.protocol..",
         "io.raftkv.client..",
         "io.raftkv.benchmarks..");
-    onlyTheseUse("io.micrometer..", "io.raftkv.bootstrap..", "io.raftkv.client.micrometer..");
+    onlyTheseUse(
+        "io.micrometer..",
+        "io.raftkv.bootstrap..",
+        "io.raftkv.client.micrometer..",
+        "io.raftkv.client.spring..");
     onlyTheseUse(
         "org.bouncycastle..",
         access,
@@ -365,6 +370,7 @@ final class WallsTest {
             "io.raftkv.bootstrap.node.GroupFactory",
             "io.raftkv.bootstrap.time.SystemScheduler", // end when idle
             "io.raftkv.client.ClientThreads",
+            "io.raftkv.client.spring.ImportRefresher", // ends with the application
             "io.raftkv.client.testing.FakeRaftKv",
             "io.raftkv.client.cli.command.lock.LeaseKeepAlive",
             "io.raftkv.client.cli.command.lock.LockSession",

@@ -6,6 +6,7 @@ import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.Leases;
 import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.api.kv.RevisionReply;
 import io.raftkv.application.folder.SpaceUsage;
 import io.raftkv.application.folder.UsageCounter;
 import io.raftkv.application.folder.UsageWalk;
@@ -108,6 +109,21 @@ record UndoClient(Workload workload) implements Client {
             (server, caller) -> caller.store().execute(request));
     if (reply.orElse(null) instanceof ChangesReply.Rows rows) {
       workload.judge.past().changes(user, key, sentNanos, rows);
+      rows.rows().stream().limit(1).forEach(row -> readRevision(user, key, row.position()));
+    }
+  }
+
+  private void readRevision(SimulatedUser user, Key key, ChangesReply.Position at) {
+    var request =
+        new KvRequest.ReadRevision(List.of(KeyRange.of(key)), at.group(), at.revision(), 0);
+    Optional<RevisionReply> reply =
+        workload.call(
+            user,
+            Action.READ_KEYS,
+            "a read of a revision",
+            (server, caller) -> caller.store().execute(request));
+    if (reply.orElse(null) instanceof RevisionReply.Part part) {
+      workload.judge.past().revision(user, key, at.revision(), part);
     }
   }
 

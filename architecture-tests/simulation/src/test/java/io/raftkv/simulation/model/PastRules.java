@@ -2,8 +2,10 @@ package io.raftkv.simulation.model;
 
 import io.raftkv.application.api.kv.ChangesReply;
 import io.raftkv.application.api.kv.HistoryReply;
+import io.raftkv.application.api.kv.RevisionReply;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.mvcc.Changes;
+import io.raftkv.domain.mvcc.KeyEntry;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.simulation.engine.RareEvent;
 import io.raftkv.simulation.engine.Simulator;
@@ -164,5 +166,26 @@ public final class PastRules {
                   change -> change.revision() < at.revision() || shown.contains(change.revision())),
           () -> "the recent changes of " + key.utf8() + " have a gap: " + shown);
     }
+  }
+
+  /** Checks that a revision shows the key as it was before and after it. */
+  public void revision(SimulatedUser user, Key key, long revision, RevisionReply.Part found) {
+    KeyHistory history = timeline.of(user.toStore(key));
+    int change = history.changeAt(revision);
+    simulator.check(
+        shows(found.before(), key, history, change - 1)
+            && shows(found.after(), key, history, change),
+        () -> user + " gets wrong versions of " + key.utf8() + " at revision " + revision);
+  }
+
+  private static boolean shows(List<KeyEntry> entries, Key key, KeyHistory history, int change) {
+    VersionedValue expected = change < 0 ? null : history.changes.get(change).now();
+    return entries.stream()
+        .map(entry -> List.of(entry.key(), entry.versioned().modRevision()))
+        .toList()
+        .equals(
+            expected == null || expected.isTombstone()
+                ? List.of()
+                : List.of(List.of(key, expected.modRevision())));
   }
 }

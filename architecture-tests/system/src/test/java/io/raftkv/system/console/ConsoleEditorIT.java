@@ -207,6 +207,58 @@ final class ConsoleEditorIT {
   }
 
   @Test
+  void oneChangeIsUndoneAndLaterWritesStay() throws IOException {
+    user.put("one/host", "db1");
+    user.put("one/port", "80");
+    String put = "{\"op\":\"put\",\"key\":\"one/%s\",\"value\":\"wrong\"}";
+    String puts =
+        Stream.concat(Stream.of("host", "port"), IntStream.range(0, 100).mapToObj(i -> "new" + i))
+            .map(put::formatted)
+            .collect(Collectors.joining(",", "{\"operations\":[", "]}"));
+    assertEquals(200, user.call("POST", "/batch", puts).status());
+    user.put("one/port", "443");
+    user.openPage("overview");
+    browser.press("Changes");
+    browser.fill("Folder", "one/");
+    browser.type(Keys.TAB);
+    browser.choose("Size of a change", "At least 100 keys");
+    browser.awaitNoText("1 written");
+    browser.press("Undo only this…");
+    browser.awaitText("it has changed again since, so it stays");
+    String text = browser.text();
+    assertTrue(text.indexOf("will be deleted") < text.indexOf("so it stays"), text);
+    browser.assertAccessible();
+    browser.press("Undo…");
+    browser.press("Write the old values");
+    browser.awaitText("Reverted 101 keys, skipped 1");
+    assertEquals(List.of("db1", "443"), List.of(user.value("one/host"), user.value("one/port")));
+    assertEquals(200, user.call("DELETE", "/keys?prefix=one/", "").status()); // others list all
+  }
+
+  @Test
+  void aRevertDoesWhatTheFormShows() throws IOException {
+    user.put("kept/old", "1");
+    String since =
+        user.call("GET", "/keys?limit=1", "")
+            .text()
+            .replaceFirst("(?s).*\"revision\":(\\d+).*", "$1");
+    user.put("kept/old", "2");
+    user.put("kept/new", "3");
+    user.openPage("undo?prefix=kept/");
+    browser.fill("Since", since);
+    browser.press("Compare");
+    browser.awaitText("will be deleted");
+    browser.choose("Keys that were created since", "Keep them");
+    browser.awaitNoText("Revert…");
+    browser.press("Compare");
+    browser.press("Revert…");
+    browser.press("Write the old values");
+    browser.awaitText("Reverted 1 key, skipped 0");
+    assertEquals(List.of("1", "3"), List.of(user.value("kept/old"), user.value("kept/new")));
+    assertEquals(200, user.call("DELETE", "/keys?prefix=kept/", "").status());
+  }
+
+  @Test
   void aRepeatedHourNeedsItsOffset() {
     user.openPage("undo");
     browser.setTimeZone("Europe/Berlin");

@@ -113,7 +113,7 @@ final class ConsolePagesIT {
     call("DELETE", "/keys/du/gone/k", "");
     signIn("admin");
     user.openPage("keys?prefix=du/");
-    browser.press("Sizes");
+    browser.press("Sizes…");
     browser.awaitText("1 key with 3.94 KiB, and 1 old version with 1,000 bytes.");
     assertShownInOrder("large/", "gone/", "Folders and keys", "gone/", "Largest keys", MARKUP);
     assertReadable();
@@ -270,6 +270,26 @@ final class ConsolePagesIT {
     browser.awaitText("in its name. The search looks at names only, not at values.");
     Path all = browser.download("Export", folder.resolve("all-keys.jsonl"));
     assertEquals(List.of(line("in/a", "sound")), Files.readAllLines(all));
+  }
+
+  @Test
+  void aConfigurationFileGoesIntoTheFolderAfterAPreview() throws IOException {
+    call("PUT", "/keys/shop%2Fdb%2Fport", "8080");
+    call("PUT", "/keys/shop%2Fdb%2Ftls", "no");
+    signIn("admin");
+    user.openPage("import?prefix=shop/");
+    browser.upload("File", Files.writeString(folder.resolve("bad.env"), "A=1\noops\n"));
+    browser.awaitText("The fault is in line 2. It is not NAME=value.");
+
+    String yaml = "db:\n  port: 010\n  tls: no\nstädte: [Köln]\n";
+    browser.upload("File", Files.writeString(folder.resolve("shop.yml"), yaml));
+    browser.awaitText("Keys to overwrite");
+    assertShownInOrder(
+        "Unchanged", "shop/db/port", "8080", "010", "Keys to create", "shop/städte/0");
+    assertReadable();
+    browser.press("Import 3 keys");
+    browser.awaitText("Imported 3 keys: 1 created, 2 overwritten.");
+    assertEquals("010", user.value("shop%2Fdb%2Fport"));
   }
 
   @Test
