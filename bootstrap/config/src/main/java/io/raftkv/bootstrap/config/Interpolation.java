@@ -25,9 +25,11 @@ record Interpolation(
               + "(?:(?<operator>:[-=?+]?|[-=?+])(?<word>.*))?",
           Pattern.DOTALL);
 
-  /** The placeholders of shells, Kubernetes, templates and Windows. */
+  /** The placeholders of shells, Spring, Kubernetes, templates and Windows. */
   private static final Pattern PLACEHOLDER =
-      Pattern.compile("\\$\\{.*}|\\$\\(.*\\)|\\{\\{.*}}|%[A-Z_][A-Z0-9_]*%", Pattern.DOTALL);
+      Pattern.compile(
+          "[$#]\\{.*}|\\$\\(.*\\)|\\{\\{.*}}|%[A-Z_][A-Z0-9_]*%|\\$env:\\w+|\\$[a-z]+_[a-z_]+",
+          Pattern.DOTALL);
 
   /** Returns whether the whole text is a placeholder that some program has failed to replace. */
   static boolean isPlaceholder(String text) {
@@ -97,6 +99,11 @@ record Interpolation(
                   name,
                   value == null ? "not set" : "empty",
                   word.isBlank() ? "" : ": " + word.strip().replaceAll("\\s+", " ")));
+    }
+    if (given == null && isSecret && operator.equals(":")) { // such as ${env:NAME} or ${file:PATH}
+      throw new ConfigException(
+          "%s: the variable %s is not set; write ${NAME} for a variable, and ${NAME:-default} for a secret's default"
+              .formatted(where, name));
     }
     return given == null ? expand(word) : given;
   }

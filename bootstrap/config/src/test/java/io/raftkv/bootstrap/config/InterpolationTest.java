@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,7 +31,7 @@ final class InterpolationTest {
           ${EMPTY:-d}${NONE:-e}     | de
           ${EMPTY-d}${NONE-80}      | 80
           ${EMPTY:=d}${NONE=e}      | de
-          ${SET:d}${EMPTY:e}${NONE:f:g} | vf:g
+          ${SET:d}${EMPTY:e}        | v
           ${SET:?why}${EMPTY?why}   | v
           ${SET:+a}${EMPTY:+b}${EMPTY+c}${NONE+d} | ac
           ${NONE:-${OTHER:-${SET}}} | v
@@ -54,6 +55,8 @@ final class InterpolationTest {
           ${ADMIN-PASSWORD}    | ${ADMIN-PASSWORD} is not set
           ${NONE:?set it now}  | the variable NONE is not set: set it now
           ${EMPTY:?}           | the variable EMPTY is empty
+          ${env:SET}           | the variable env is not set
+          ${file:/run/secret}  | the variable file is not set
           x${SET#a}            | the secret has a reference of an unknown form
           ${ SET }             | the secret has a reference of an unknown form
           ${SET                | the secret has a reference of an unknown form
@@ -64,6 +67,11 @@ final class InterpolationTest {
     assertTrue(message.startsWith("c.yaml:2: " + cause), message);
   }
 
+  @Test
+  void aColonBeginsADefaultOutsideOfSecrets() throws ConfigException {
+    assertEquals("f:g", expand("${NONE:f:g}", false));
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"x${SET#a}", "${SET"})
   void anUnknownFormStaysTextOutsideOfSecrets(String text) throws ConfigException {
@@ -71,7 +79,18 @@ final class InterpolationTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"${JWT}", "$(JWT)", "$JWT", "{{ .Values.jwt }}", "%JWT%", "old,${JWT}"})
+  @ValueSource(
+      strings = {
+        "${JWT}",
+        "$(JWT)",
+        "$JWT",
+        "{{ .Values.jwt }}",
+        "%JWT%",
+        "#{jwt}",
+        "$env:JWT",
+        "$jwt_secret",
+        "old,${JWT}"
+      })
   void aPlaceholderInAFlagIsNoSecret(String text) {
     String[] flags = {"--auth.jwt-secret=" + text};
     String line =
