@@ -56,6 +56,7 @@ public final class StoreClock implements InstantSource {
   private volatile LongSupplier logMillis = () -> 0;
   private volatile Course course;
   private volatile boolean isSettled;
+  private volatile boolean isShared;
   private volatile long steadyFromMicros;
   private long settledMicros; // guarded by this
   private long settledMillis; // guarded by this
@@ -102,6 +103,13 @@ public final class StoreClock implements InstantSource {
    */
   public static StoreClock trusting(String nodeId, InstantSource wall, LongSupplier nanoTime) {
     return new StoreClock(nodeId, wall, nanoTime, true);
+  }
+
+  /** Returns a test's clock that all nodes share. Their last readings cannot contradict a jump. */
+  public static StoreClock shared(String nodeId, InstantSource wall, LongSupplier nanoTime) {
+    StoreClock clock = trusting(nodeId, wall, nanoTime);
+    clock.isShared = true;
+    return clock;
   }
 
   /** Sets what returns the voters of the node's cluster. */
@@ -151,7 +159,7 @@ public final class StoreClock implements InstantSource {
   private long leadOverMajority(long shownMillis) {
     long offset = shownMillis * 1_000 - elapsedMicros();
     Offset majority = peers.ofMajority(voters.get(), new Offset(offset, offset));
-    return majority == null ? 0 : majority.excessOf(offset) / 1_000;
+    return majority == null || isShared ? 0 : majority.excessOf(offset) / 1_000;
   }
 
   /** Returns the time of the wall clock, for a report to other nodes. */

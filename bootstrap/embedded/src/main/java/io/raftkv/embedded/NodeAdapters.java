@@ -1,6 +1,8 @@
 package io.raftkv.embedded;
 
 import io.raftkv.application.port.log.ReplicatedLog;
+import java.time.Clock;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -53,6 +55,10 @@ final class NodeAdapters {
     byPort.computeIfPresent(
         ReplicatedLog.class,
         (_, change) -> own -> GuardedLog.of((ReplicatedLog) own, change, needsOwnLog));
+    if (all.stream()
+        .noneMatch(given -> given.port().equals(InstantSource.class) && given.node() != null)) {
+      byPort.put(Clock.class, UnaryOperator.identity()); // no node has a clock of its own
+    }
     return byPort;
   }
 

@@ -23,11 +23,16 @@ public final class NodeClock {
     return new NodeClock(StoreClock.of(name, InstantSource.system(), boot::nanoTime), boot);
   }
 
-  /** Returns the clock of a server whose time a test moves. */
-  public static NodeClock ofTest(Configuration configuration, InstantSource wall) {
+  /** Returns the clock of a server whose time a test moves, perhaps with that of its peers. */
+  public static NodeClock ofTest(
+      Configuration configuration, InstantSource wall, boolean isShared) {
     BootClock boot = bootClock();
     String name = configuration.value(Settings.NODE_ID);
-    return new NodeClock(StoreClock.trusting(name, wall, boot::nanoTime), boot);
+    return new NodeClock(
+        isShared
+            ? StoreClock.shared(name, wall, boot::nanoTime)
+            : StoreClock.trusting(name, wall, boot::nanoTime),
+        boot);
   }
 
   private static BootClock bootClock() {

@@ -52,7 +52,9 @@ public interface NodeComponent {
     NodeClock clock =
         adapters.replaces(InstantSource.class)
             ? NodeClock.ofTest(
-                configuration, adapters.of(InstantSource.class, InstantSource.system()))
+                configuration,
+                adapters.of(InstantSource.class, InstantSource.system()),
+                adapters.sharesClock())
             : NodeClock.ofMachine(configuration);
     return DaggerNodeComponent.factory()
         .create(configuration, clock, Optional.empty(), Node.Jvm.SHARED, adapters)
@@ -64,7 +66,7 @@ public interface NodeComponent {
    * still, so no key expires.
    */
   static Node createDrillNode(Configuration configuration, Credentials.ApiKey key) {
-    NodeClock clock = NodeClock.ofTest(configuration, () -> Instant.EPOCH);
+    NodeClock clock = NodeClock.ofTest(configuration, () -> Instant.EPOCH, false);
     return DaggerNodeComponent.factory()
         .create(configuration, clock, Optional.of(key), Node.Jvm.OWN, Adapters.OWN)
         .node();
