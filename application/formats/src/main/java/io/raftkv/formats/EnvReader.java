@@ -56,6 +56,8 @@ final class EnvReader {
       if (quote == '"' && next == '\\' && escape >= 0) {
         value.append("\n\r\t\"\\$".charAt(escape));
         at++;
+      } else if (quote == '\'' && text.startsWith("\\'", at - 1) && !endsLine(at + 1)) {
+        value.append(text.charAt(at++));
       } else {
         value.append(next);
         line += next == '\n' ? 1 : 0;
@@ -68,6 +70,11 @@ final class EnvReader {
       throw new BadLine(first, "text follows the closing quote, in line " + line);
     }
     return value.toString();
+  }
+
+  /** A quote at the end of its line closes a value such as 'C:\'. */
+  private boolean endsLine(int from) {
+    return matcher.usePattern(LINE_END).region(from, text.length()).lookingAt();
   }
 
   /** Moves behind the pattern if the text goes on with it. */

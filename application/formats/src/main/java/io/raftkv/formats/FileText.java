@@ -26,7 +26,7 @@ final class FileText {
     CharBuffer chars = CharBuffer.allocate(bytes.length);
     boolean isBad = charset.newDecoder().decode(ByteBuffer.wrap(bytes), chars, true).isError();
     String text = chars.flip().toString();
-    if (isBad && mayBeLatin1 && charset.equals(StandardCharsets.UTF_8)) {
+    if (isBad && mayBeLatin1 && charset.equals(StandardCharsets.UTF_8) && !hasUtf8(bytes)) {
       text = new String(bytes, StandardCharsets.ISO_8859_1);
     } else if (isBad) {
       throw new BadLine(lineAt(text, text.length()), "it is not " + charset + " text");
@@ -36,6 +36,11 @@ final class FileText {
       throw new BadLine(lineAt(text, text.indexOf(0)), "it has a zero byte, so it is no text");
     }
     return text;
+  }
+
+  /** Returns whether a character beyond ASCII is sound, so that the file mixes two encodings. */
+  private static boolean hasUtf8(byte[] bytes) {
+    return new String(bytes, StandardCharsets.UTF_8).chars().anyMatch(c -> c > 0x7f && c != 0xfffd);
   }
 
   static int lineAt(String text, int index) {

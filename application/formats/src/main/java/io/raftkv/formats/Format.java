@@ -18,21 +18,30 @@ public enum Format {
   /** The number of a file's first bytes that {@link #detect} needs. */
   public static final int HEAD_BYTES = 4_096;
 
+  private static final String FIELD = "\"((key|value)(_base64)?|ttl)\"";
+  private static final Pattern EXPORTED_FIELD = Pattern.compile("\\s*\\{[ \\t]*" + FIELD);
+
+  /** Two fields of an export, or a first one that is longer than the head. */
   private static final Pattern EXPORTED_LINE =
-      Pattern.compile("\\s*\\{[ \\t]*\"(key|key_base64|value|value_base64|ttl)\"");
+      Pattern.compile(
+          EXPORTED_FIELD
+              + "\\s*:\\s*(\\d+|\"(?:[^\"\\\\]|\\\\.)*+(\"|\\\\?$))\\s*(,\\s*"
+              + FIELD
+              + "|$)");
 
   private static final Pattern JSON_START = Pattern.compile("\\s*(\\{|\\[\\s*[{\\]])");
 
   /** Returns the format with this name, in any case of letters. */
   public static Optional<Format> named(String name) {
-    return Arrays.stream(values()).filter(each -> each.name().equalsIgnoreCase(name)).findAny();
+    String wanted = name.equalsIgnoreCase("yml") ? "yaml" : name;
+    return Arrays.stream(values()).filter(each -> each.name().equalsIgnoreCase(wanted)).findAny();
   }
 
   /** Returns the format that a file's name and first bytes show. An export may have any name. */
   public static Optional<Format> detect(String fileName, byte[] head) {
     String text = FileText.head(head);
     String name = fileName.toLowerCase(Locale.ROOT);
-    if (text.isBlank() || EXPORTED_LINE.matcher(text).lookingAt()) {
+    if ((name.endsWith(".json") ? EXPORTED_LINE : EXPORTED_FIELD).matcher(text).lookingAt()) {
       return Optional.of(EXPORT);
     }
     return Optional.ofNullable(
@@ -45,6 +54,9 @@ public enum Format {
           default -> {
             if (name.startsWith(".env.")) {
               yield ENV;
+            }
+            if (text.isBlank()) {
+              yield EXPORT;
             }
             yield JSON_START.matcher(text).lookingAt() ? JSON : null;
           }

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -23,7 +24,8 @@ final class JsonReader {
           .build();
 
   private static final Pattern ETCDCTL =
-      Pattern.compile("\\s*\\{\\s*\"header\"\\s*:\\s*\\{\\s*\"cluster_id\"");
+      Pattern.compile(
+          "\\s*\\{\\s*(\"count\"\\s*:\\s*\\d+\\s*,\\s*)?\"header\"\\s*:\\s*\\{\\s*\"cluster_id\"");
 
   /** The end of Jackson's messages, which names its own classes and settings. */
   private static final Pattern INTERNALS =
@@ -101,9 +103,13 @@ final class JsonReader {
   }
 
   private void addPairs(boolean isOfEtcd) throws IOException, BadLine {
+    int firstLine = 0;
+    boolean hasValues = false;
     while (json.nextToken() != JsonToken.END_ARRAY) {
       int line = line();
       Map<String, String> fields = fields();
+      hasValues |= fields.containsKey("value");
+      firstLine = firstLine == 0 ? line : firstLine;
       String key = fields.getOrDefault("key", fields.getOrDefault("name", ""));
       if (isOfEtcd) {
         addOfEtcd(line, key, fields);
@@ -116,6 +122,9 @@ final class JsonReader {
       } else {
         throw new BadLine(line, "an element must have only \"key\" or \"name\", and \"value\"");
       }
+    }
+    if (isOfEtcd && firstLine > 0 && !hasValues) {
+      throw new BadLine(firstLine, "no key has a value; run etcdctl without --keys-only");
     }
   }
 
@@ -131,7 +140,7 @@ final class JsonReader {
   private void addOfConsul(int line, String key, Map<String, String> fields) throws BadLine {
     String encoded = fields.getOrDefault("value", "");
     byte[] value = Entries.base64(line, encoded);
-    if (fields.containsKey("session")) {
+    if (!fields.getOrDefault("session", "").isEmpty()) {
       entries.lose("keys that a session of Consul holds are left out, since they would never end");
     } else if (!key.endsWith("/") || value.length > 0) { // otherwise it only marks a folder
       if (!fields.getOrDefault("flags", "0").equals("0")) {
@@ -147,14 +156,18 @@ final class JsonReader {
       throw new BadLine(line(), "an element of the array is not an object with a key and a value");
     }
     Map<String, String> fields = new HashMap<>();
+    Set<String> nulls = new HashSet<>();
     while (json.nextToken() == JsonToken.FIELD_NAME) {
       String name = json.currentName().toLowerCase(Locale.ROOT);
-      JsonToken token = json.nextToken();
-      // Consul's API prints null for an empty value, after the flags.
-      boolean isEmpty = token == JsonToken.VALUE_NULL && fields.containsKey("flags");
-      if (fields.put(name, isEmpty ? "" : valueText()) != null || fields.size() > FIELDS_MAX) {
+      if (json.nextToken() == JsonToken.VALUE_NULL) {
+        nulls.add(name);
+      }
+      if (fields.put(name, valueText()) != null || fields.size() > FIELDS_MAX) {
         throw new BadLine(line(), "an element has a field twice, or too many fields");
       }
+    }
+    if (fields.containsKey("flags")) { // Consul's API prints null for what is empty
+      fields.keySet().removeAll(nulls);
     }
     return fields;
   }

@@ -18,6 +18,9 @@ final class PropertiesReader {
     for (int number = 1; lines.hasNext(); number++) {
       int first = number;
       String line = lines.next();
+      if (line.equals("#---") || line.equals("!---")) {
+        entries.lose("the documents that Spring separates by #--- are imported as one");
+      }
       if (COMMENT.matcher(line).lookingAt()) {
         continue;
       }

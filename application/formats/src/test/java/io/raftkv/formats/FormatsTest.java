@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class ConfigurationFileTest {
+final class FormatsTest {
   private static final long BYTES_MAX = 1 << 20;
 
   private static ConfigurationFile read(Format format, String text) {
@@ -75,6 +75,8 @@ final class ConfigurationFileTest {
         two\\n\\"3\\" \\d" # kept
         RAW='a\\n # b'
         EMPTY= # nothing
+        SAYS='Let\\'s go'
+        DIR='C:\\'
         LAST=ü\
         """,
         "2 PORT=010",
@@ -83,7 +85,9 @@ final class ConfigurationFileTest {
         "5 PEM=one\ntwo\n\"3\" \\d",
         "7 RAW=a\\n # b",
         "8 EMPTY=",
-        "9 LAST=ü");
+        "9 SAYS=Let's go",
+        "10 DIR=C:\\",
+        "11 LAST=ü");
   }
 
   @Test
@@ -141,7 +145,7 @@ final class ConfigurationFileTest {
             """
             [{"key": "app/", "flags": 0, "value": ""},
              {"key": "app/a", "flags": 42, "value": "aGk="},
-             {"LockIndex": 0, "Key": "app/b", "Flags": 0, "Value": null},
+             {"Value": null, "Key": "app/b", "Flags": 0, "Session": ""},
              {"Key": "app/lock", "Flags": 0, "Value": null, "Session": "1"}]
             """);
     assertEquals(List.of("2 app/a=hi", "3 app/b="), shown(consul));
@@ -151,8 +155,8 @@ final class ConfigurationFileTest {
         read(
             Format.JSON,
             """
-            {"header":{"cluster_id":1},"kvs":[{"key":"YQ==","version":1,"value":"aGk="},
-            {"key":"Yg=="},{"key":"Yw==","lease":7}],"count":3}
+            {"count":3,"header":{"cluster_id":1},"kvs":[{"key":"YQ==","version":1,"value":"aGk="},
+            {"key":"Yg=="},{"key":"Yw==","lease":7}]}
             """);
     assertEquals(List.of("1 a=hi", "2 b="), shown(etcd));
     assertEquals(1, ((ConfigurationFile.Read) etcd).losses().size());
@@ -183,6 +187,7 @@ final class ConfigurationFileTest {
           JSON       | {"a": 1,;"b" 2}           | 2 | not valid JSON
           JSON       | {"a": 1};{"b": 2}         | 2 | more follows
           JSON       | [;{"key":"a"}]            | 2 | must have only
+          JSON       | {"header":{"cluster_id":1},"kvs":[{"key":"YQ=="}]} | 1 | --keys-only
           JSON       | [;1]                      | 2 | not an object
           JSON       | [{"key":"a","flags":0,"value":"!"}] | 1 | Base64
           """)
@@ -194,6 +199,10 @@ final class ConfigurationFileTest {
 
   @Test
   void refusesWhatIsNoText() {
+    byte[] mixed = {'a', '=', (byte) 0xc3, (byte) 0xb6, '\n', 'b', '=', (byte) 0xf6};
+    assertEquals(
+        new ConfigurationFile.Refused(2, "it is not UTF-8 text"),
+        ConfigurationFile.read(Format.PROPERTIES, mixed, BYTES_MAX));
     assertEquals(
         new ConfigurationFile.Refused(2, "it is not UTF-8 text"),
         ConfigurationFile.read(Format.ENV, "A=1\nB=ö".getBytes(ISO_8859_1), BYTES_MAX));
@@ -272,6 +281,9 @@ final class ConfigurationFileTest {
       textBlock =
           """
           keys.json      | {"key":"a","value":"b"} | export
+          app.json       | {"key":"a","host":"b"}  | json
+          keys.json      | {"key":"a very long     | export
+          .env           | ' '                     | env
           keys.jsonl     | damaged                 | export
           App.PROPERTIES | a=b                     | properties
           .env           | A=b                     | env

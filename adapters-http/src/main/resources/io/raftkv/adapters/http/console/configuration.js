@@ -8,6 +8,9 @@ import { BadLine } from './records.js';
 /** @typedef {{entries: {line: number, key_base64: string, value_base64: string}[], losses: string[]}} Parsed */
 
 const HEAD_BYTES = 4096;
+const FIELD = '"((key|value)(_base64)?|ttl)"';
+const EXPORTED_FIELD = new RegExp(String.raw`^\s*\{[ \t]*${FIELD}`);
+const EXPORTED_LINE = new RegExp(String.raw`${EXPORTED_FIELD.source}\s*:\s*(\d+|"([^"\\]|\\.)*("|\\?$))\s*(,\s*${FIELD}|$)`);
 
 /** @type {(method: string, path: string, options: object) => Promise<Response>} */
 const request = ask;
@@ -18,7 +21,8 @@ const request = ask;
  */
 export async function isExport(file) {
   const head = await file.slice(0, HEAD_BYTES).text();
-  return /\.(jsonl|ndjson)$/i.test(file.name) || /^\s*($|\{[ \t]*"((key|value)(_base64)?|ttl)")/.test(head);
+  const start = /\.json$/i.test(file.name) ? EXPORTED_LINE : EXPORTED_FIELD;
+  return /\.(jsonl|ndjson)$/i.test(file.name) || head.trim() === '' || start.test(head);
 }
 
 /**

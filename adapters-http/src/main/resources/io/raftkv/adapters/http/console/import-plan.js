@@ -1,7 +1,7 @@
 // Checks the records of a file against the server, and writes them in requests that it takes.
 
 import { ask, json } from './api.js';
-import { asLatin1, equal, fromText, toBase64 } from './bytes.js';
+import { asLatin1, equal, fromBase64, fromText, toBase64 } from './bytes.js';
 import { count } from './format.js';
 import { nameBytes } from './names.js';
 import { BadLine, bytesOf } from './records.js';
@@ -30,22 +30,21 @@ export async function plan(records, prefix, signal) {
   return { records, requests: requestsFor(records, limits) };
 }
 
-/** Tells each record whose key exists whether it isUnchanged, and otherwise its old value. */
+/** Tells each record whose key exists whether it expires and isUnchanged, and otherwise its old value. */
 export async function compare(records, signal) {
   const waiting = records.filter(({ exists }) => exists).slice(0, COMPARED_MAX).reverse();
   let room = OLD_BYTES_MAX;
   const read = async () => {
     for (let record = waiting.pop(); record !== undefined; record = waiting.pop()) {
-      try {
-        const old = new Uint8Array(await (await ask('GET', 'keys/{key}', { key: record.key, signal })).arrayBuffer());
-        record.isUnchanged = equal(old, bytesOf(record.fields, 'value'));
+      const query = { start: record.key, end: record.key, values: true };
+      const [entry] = (await json('GET', 'keys', { query, signal })).entries;
+      record.exists = entry !== undefined;
+      if (record.exists) {
+        const old = fromBase64(entry.value_base64);
+        record.expires = typeof entry.ttl_seconds === 'number' || typeof entry.lease === 'string';
+        record.isUnchanged = !record.expires && equal(old, bytesOf(record.fields, 'value'));
         room -= record.isUnchanged ? 0 : old.length;
         record.old = record.isUnchanged || room < 0 ? undefined : old;
-      } catch (fault) {
-        if (fault.status !== 404) {
-          throw fault;
-        }
-        record.exists = false;
       }
     }
   };

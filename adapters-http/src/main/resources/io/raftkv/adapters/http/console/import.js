@@ -75,8 +75,8 @@ function list(title, records) {
   const more = records.length - LISTED_MAX;
   return records.length > 0 && el('section', { 'aria-label': title }, el('h2', {}, title),
     el('div', { class: 'card' },
-      el('ul', { class: 'rows short', tabindex: 0, 'aria-label': title }, records.slice(0, LISTED_MAX).map(({ key, valueBytes, old, fields }) =>
-        el('li', {}, el('div', {}, icon('key'), keyText(key), el('small', {}, size(valueBytes))),
+      el('ul', { class: 'rows short', tabindex: 0, 'aria-label': title }, records.slice(0, LISTED_MAX).map(({ key, valueBytes, old, expires, fields }) =>
+        el('li', {}, el('div', {}, icon('key'), keyText(key), el('small', {}, size(valueBytes), expires && '; it will no longer expire')),
           old !== undefined && difference(old, bytesOf(fields, 'value'))))),
       more > 0 && el('p', { class: 'end' }, `and ${count(more)} more`)));
 }

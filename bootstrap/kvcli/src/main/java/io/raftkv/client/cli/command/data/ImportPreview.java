@@ -23,16 +23,21 @@ final class ImportPreview {
   }
 
   void show(KeyState key) {
-    byte[] old = store.value(key.key());
+    KeyState now = store.get(key.key());
+    byte[] old = now.value() == null ? null : now.value().toByteArray();
     byte[] value = Objects.requireNonNull(key.value()).toByteArray();
-    if (Arrays.equals(old, value)) {
+    if (Arrays.equals(old, value) && !now.isTemporary()) {
       unchanged++;
       return;
     }
     created += old == null ? 1 : 0;
     changed += old == null ? 0 : 1;
     if (!cli.json()) {
-      cli.out().println((old == null ? "create   " : "change   ") + key.name());
+      cli.out()
+          .println(
+              (old == null ? "create   " : "change   ")
+                  + key.name()
+                  + (now.isTemporary() ? ": it will no longer expire" : ""));
       ValueDiff.lines(old, value).forEach(line -> cli.out().println("  " + line));
     }
   }

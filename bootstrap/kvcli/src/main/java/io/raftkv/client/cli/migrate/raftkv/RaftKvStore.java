@@ -144,21 +144,21 @@ public final class RaftKvStore implements LiveSource, CopyTarget {
 
   @Override
   public boolean has(ByteString key) {
-    HttpReply reply = call("HEAD", path(key), NOTHING);
+    String name =
+        key.isValidUtf8()
+            ? HttpTransport.escaped(key.toStringUtf8())
+            : Base64.getUrlEncoder().encodeToString(key.toByteArray()) + "?key_encoding=base64url";
+    HttpReply reply = call("HEAD", "/keys/" + name, NOTHING);
     return reply.status() != NOT_FOUND && reply.orFail().status() > 0;
   }
 
-  /** Returns the value of a key; null if the key is absent. */
-  public byte @Nullable [] value(ByteString key) {
-    HttpReply reply = call("GET", path(key), NOTHING);
-    return reply.status() == NOT_FOUND ? null : reply.orFail().bytes();
-  }
-
-  private static String path(ByteString key) {
-    return "/keys/"
-        + (key.isValidUtf8()
-            ? HttpTransport.escaped(key.toStringUtf8())
-            : Base64.getUrlEncoder().encodeToString(key.toByteArray()) + "?key_encoding=base64url");
+  /** Returns a key as it is now. Only a list shows its time to live with its value. */
+  public KeyState get(ByteString key) {
+    String name = Base64.getUrlEncoder().withoutPadding().encodeToString(key.toByteArray());
+    JsonNode entries =
+        read("/keys?values=true&key_encoding=base64url&start=" + name + "&end=" + name)
+            .path("entries");
+    return entries.isEmpty() ? KeyState.absent(key) : state(entries.get(0));
   }
 
   @Override

@@ -54,20 +54,21 @@ final class ConfigurationImportTest {
 
   @Test
   void aDryRunShowsWhatWouldChange() throws IOException {
-    String file = file("settings", "same=1\nother=new\nfresh=x\n");
+    String file = file("settings", "same=1\nother=new\nfresh=x\nttl=1\n");
     try (CannedServer server =
         CannedServer.responding(
             request ->
-                switch (request.strip()) {
-                  case "GET /keys/same" -> Reply.ok("1");
-                  case "GET /keys/other" -> Reply.ok("old");
-                  case "GET /keys/fresh" -> new Reply(404, "{}");
-                  default -> Reply.ok("{}");
-                })) {
+                Reply.ok(
+                    switch (request.strip().replaceFirst(".*&end=", "")) {
+                      case "c2FtZQ" -> "{\"entries\":[{\"value\":\"1\"}]}";
+                      case "b3RoZXI" -> "{\"entries\":[{\"value\":\"old\"}]}";
+                      case "dHRs" -> "{\"entries\":[{\"value\":\"1\",\"ttl_seconds\":9}]}";
+                      default -> "{}";
+                    }))) {
       assertEquals(
           new Ended(
               0,
-              "change   other\n  -old\n  +new\ncreate   fresh\n  +x\n'%s' is sound: 1 to create, 1 to change, 1 unchanged\n"
+              "change   other\n  -old\n  +new\ncreate   fresh\n  +x\nchange   ttl: it will no longer expire\n'%s' is sound: 1 to create, 2 to change, 1 unchanged\n"
                   .formatted(file),
               ""),
           cli(server, "import", "--dry-run", "--format", "properties", file));
