@@ -19,7 +19,13 @@ public final class CallErrors {
   static boolean isBeforeRequest(IOException error) {
     return error instanceof ConnectException
         || error instanceof HttpConnectTimeoutException
-        || error instanceof SSLHandshakeException;
+        || error instanceof SSLHandshakeException
+        || isFromGrpc(error);
+  }
+
+  /** The JDK's message quotes the frame with which a server of gRPC refuses HTTP/1.1. */
+  private static boolean isFromGrpc(IOException error) {
+    return String.valueOf(error.getMessage()).contains("Unexpected HTTP/1.x request");
   }
 
   /** Returns the reason why a server sent no response. */
@@ -36,6 +42,9 @@ public final class CallErrors {
       case HttpTimeoutException _ ->
           server + " did not answer within " + timeout.toMillis() + " ms";
       case SSLException tls -> "TLS with " + server + " failed: " + tls.getMessage();
+      case IOException other when isFromGrpc(other) ->
+          server
+              + " is a gRPC port; name the HTTP port (server.http_addr, 8080 by default), or give --protocol grpc";
       default -> connectionLost(server);
     };
   }
