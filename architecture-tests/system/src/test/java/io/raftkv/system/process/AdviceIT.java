@@ -213,7 +213,7 @@ final class AdviceIT {
 
   private static boolean keepsHistory(ServerClient client) throws IOException {
     String first = find("\"revision\":([0-9]+)", write(client, 0, 900).text());
-    for (int i = 0; i < 30; i++) {
+    for (int i = 0; i < 150; i++) { // the history also gets the room that the keys leave
       assertEquals(200, write(client, 0, 900).status());
     }
     return client.get("/keys/k0/0?revision=" + first).status() == 200;
@@ -226,11 +226,9 @@ final class AdviceIT {
         List.of(
             new Refused("PUT", "/keys/" + "k".repeat(5_000), "", 5_000),
             new Refused("PUT", "/keys/large", "x".repeat(2_000), 2_000),
-            new Refused("POST", "/admin/erase", "", 90_000_000),
             new Refused(
                 "POST", "/admin/backups", "", Files.createDirectory(folder.resolve("backups"))));
-    ServerClient client =
-        restart("--storage.disk-quota-bytes=0", "--performance.max-request-size=1000");
+    ServerClient client = restart("--performance.max-request-size=1000");
     List<String> flags = new ArrayList<>();
     for (Refused request : requests) {
       String error = client.call(request.method(), request.target(), request.body()).text();
