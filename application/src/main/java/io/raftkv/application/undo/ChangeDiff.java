@@ -7,6 +7,7 @@ import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.application.api.kv.RevisionReply;
+import io.raftkv.application.lock.KeyLocks;
 import io.raftkv.application.undo.Diff.Difference;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
@@ -108,13 +109,21 @@ public final class ChangeDiff {
     entries.forEach(entry -> present.put(entry.key(), entry.versioned()));
     for (Difference change : changes) {
       VersionedValue now = present.get(change.key());
-      if (!areAlike(now, change.old())) {
-        found.add(
-            areAlike(now, change.now())
-                ? new Difference(change.key(), change.old(), now, null)
-                : new Difference(change.key(), change.old(), change.now(), Obstacle.CHANGED));
+      if (areAlike(now, change.old())) {
+        continue;
       }
+      Obstacle obstacle = areAlike(now, change.now()) ? null : Obstacle.CHANGED;
+      if (isContender(change.key(), change.old()) || isContender(change.key(), change.now())) {
+        obstacle = Obstacle.LOCK;
+      }
+      found.add(
+          new Difference(
+              change.key(), change.old(), obstacle == null ? now : change.now(), obstacle));
     }
+  }
+
+  private static boolean isContender(Key key, @Nullable VersionedValue version) {
+    return version != null && KeyLocks.isContender(new KeyEntry(key, version));
   }
 
   /** Revisions do not count: they differ between shards, and after an earlier undo. */

@@ -11,5 +11,7 @@ public enum Obstacle {
   /** The caller may not write the key, or use its lease. */
   FORBIDDEN,
   /** The key or its value exceeds the node's present limits. */
-  TOO_LARGE
+  TOO_LARGE,
+  /** The key holds a lock, or waits for one. Only its client may add or remove it. */
+  LOCK
 }

@@ -21,6 +21,9 @@ const AT_ONCE = 20;
 /** The longest pause between two bulk deletions that count as steps of one. */
 const STEP_PAUSE_MILLIS = 1000;
 
+/** The number of keys in a full step. After one, the deletion of a single key is a step too. */
+const STEP_KEYS = 500;
+
 /** @type {(method: string, path: string, options: object) => Promise<any>} */
 const request = json;
 
@@ -78,14 +81,14 @@ class Listing {
   /** @param {Change} change */
   #add(change) {
     this.#reached = Date.parse(change.time);
-    if (change.bulk_delete) {
-      const later = this.#deletionsByAuthor.get(authorOf(change));
-      if (later && this.#isOpen(later)) {
-        later.ids.push(change.id);
-        Object.assign(later, change,
-          { deleted: later.deleted + change.deleted, expired: later.expired + change.expired, ids: later.ids });
-        return;
-      }
+    const later = this.#deletionsByAuthor.get(authorOf(change));
+    if (change.bulk_delete && later && this.#isOpen(later) && (later.bulk_delete || change.deleted >= STEP_KEYS)) {
+      later.ids.push(change.id);
+      Object.assign(later, change,
+        { deleted: later.deleted + change.deleted, expired: later.expired + change.expired, ids: later.ids });
+      return;
+    }
+    if (change.bulk_delete || (this.#isOpen(change) && !(later?.bulk_delete && this.#isOpen(later)))) {
       this.#deletionsByAuthor.set(authorOf(change), change);
     }
     this.#waiting.push(change);
@@ -93,7 +96,7 @@ class Listing {
 
   /** @param {Change} change */
   #isOpen(change) {
-    return change.bulk_delete && Date.parse(change.time) - STEP_PAUSE_MILLIS <= this.#reached;
+    return change.deleted > 0 && change.written === 0 && Date.parse(change.time) - STEP_PAUSE_MILLIS <= this.#reached;
   }
 }
 

@@ -23,6 +23,7 @@ const PLAN_CHARS_MAX = 64 << 20;
 
 const OBSTACLES = {
   changed: 'it has changed again since, so it stays',
+  lock: 'it belongs to a lock, so it stays',
   lease_ended: 'its lease has ended',
   expired: 'its time to live is over',
   forbidden: 'you may not write it',
@@ -47,7 +48,7 @@ export function undoPage(main, parameters, signal) {
     field({ name: 'since', label: 'Since', value: '10m', required: true,
       hint: 'A duration such as 10m, a time such as 14:05 or 2026-03-01 14:05, or a revision. '
         + "Revisions of etcd's API are higher by one than the console's; write them as etcd:4712." }),
-    field({ name: 'keep', label: 'Keys that were created since', type: 'select',
+    field({ name: 'keep', label: 'Keys that were created since', type: 'select', change: withdraw,
       choices: [['false', 'Revert them too'], ['true', 'Keep them']],
       hint: 'These include keys that were deleted and then created anew.' }),
     el('div', { class: 'actions' }, go));

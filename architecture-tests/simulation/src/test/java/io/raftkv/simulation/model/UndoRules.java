@@ -76,7 +76,7 @@ public final class UndoRules {
               && old.hasDeadline()
               && old.deadlineMillis() <= simulator.millis() + clockErrorMillis;
       case TOO_LARGE -> old != null;
-      case FORBIDDEN -> false;
+      case FORBIDDEN, LOCK -> false;
     };
   }
 

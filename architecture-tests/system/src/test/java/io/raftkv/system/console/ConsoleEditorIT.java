@@ -212,7 +212,7 @@ final class ConsoleEditorIT {
     user.put("one/port", "80");
     String put = "{\"op\":\"put\",\"key\":\"one/%s\",\"value\":\"wrong\"}";
     String puts =
-        Stream.concat(Stream.of("host", "port"), IntStream.range(0, 100).mapToObj(i -> "new" + i))
+        Stream.concat(Stream.of("host", "port"), IntStream.range(0, 8).mapToObj(i -> "new" + i))
             .map(put::formatted)
             .collect(Collectors.joining(",", "{\"operations\":[", "]}"));
     assertEquals(200, user.call("POST", "/batch", puts).status());
@@ -221,7 +221,7 @@ final class ConsoleEditorIT {
     browser.press("Changes");
     browser.fill("Folder", "one/");
     browser.type(Keys.TAB);
-    browser.choose("Size of a change", "At least 100 keys");
+    browser.choose("Size of a change", "At least 10 keys");
     browser.awaitNoText("1 written");
     browser.press("Undo only this…");
     browser.awaitText("it has changed again since, so it stays");
@@ -230,7 +230,7 @@ final class ConsoleEditorIT {
     browser.assertAccessible();
     browser.press("Undo…");
     browser.press("Write the old values");
-    browser.awaitText("Reverted 101 keys, skipped 1");
+    browser.awaitText("Reverted 9 keys, skipped 1");
     assertEquals(List.of("db1", "443"), List.of(user.value("one/host"), user.value("one/port")));
     assertEquals(200, user.call("DELETE", "/keys?prefix=one/", "").status()); // others list all
   }

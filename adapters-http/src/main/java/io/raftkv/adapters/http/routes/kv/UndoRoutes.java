@@ -182,7 +182,7 @@ public final class UndoRoutes {
         value / 3 * 8 + (long) ESCAPED_BYTES * call.options().storedKeyBytesMax() + FRAME_BYTES;
     call.body(
         Math.toIntExact(Math.max(page, single)),
-        bytes -> call.onWorker(() -> apply(call, changes(Json.parseObject(bytes)))));
+        bytes -> call.onWorker(() -> apply(call, Json.parseObject(bytes))));
   }
 
   private static List<Command.Change> changes(JsonNode body) {
@@ -230,14 +230,19 @@ public final class UndoRoutes {
         LeaseId.of(old));
   }
 
-  private static void apply(HttpCall call, List<Command.Change> changes) {
+  private static void apply(HttpCall call, JsonNode body) {
+    List<Command.Change> changes = changes(body);
     Map<Key, Obstacle> skipped = new TreeMap<>();
     List<Command.Change> fitting = new ArrayList<>();
-    for (Command.Change change : changes) {
+    for (int i = 0; i < changes.size(); i++) {
+      Command.Change change = changes.get(i);
+      String obstacle = body.path("changes").path(i).path("obstacle").asText();
       int size = change instanceof Command.Put put ? put.value().size() : 0;
       long deadline =
           change instanceof Command.Put put ? put.deadlineMillis() : Command.NO_DEADLINE;
-      if (size > ImportRoutes.valueBytesMax(call, change.key())
+      if (obstacle.equals(word(Obstacle.LOCK))) { // the write itself would meet all others
+        skipped.put(change.key(), Obstacle.LOCK);
+      } else if (size > ImportRoutes.valueBytesMax(call, change.key())
           || call.store().deadlines().exceedsLimit(deadline)) {
         skipped.put(change.key(), Obstacle.TOO_LARGE);
       } else {

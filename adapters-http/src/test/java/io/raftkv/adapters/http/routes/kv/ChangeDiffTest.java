@@ -126,4 +126,16 @@ final class ChangeDiffTest extends HttpTestCase {
     assertError(400, "invalid_time", get("/diff?change=2&revision=1"));
     assertError(400, "invalid_cursor", get("/diff?change=2&cursor=x"));
   }
+
+  @Test
+  void anUndoTakesNoLockAway() throws IOException {
+    String lease = json(post("/leases", "{\"ttl\":\"1h\"}")).path("id").asText();
+    assertEquals(200, post("/locks/job", "{\"lease\":\"" + lease + "\"}").status());
+    Map<String, String> before = keys();
+
+    JsonNode result = undo("change=" + newestChange()).getFirst();
+
+    assertEquals(List.of("lock"), result.findValuesAsText("obstacle"));
+    assertEquals(before, keys());
+  }
 }

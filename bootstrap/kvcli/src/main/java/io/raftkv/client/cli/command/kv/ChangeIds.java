@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 /** A list of changes as people write it, such as {@code 4712,4715..4790,3:88}. */
 final class ChangeIds {
   private static final int CHANGES_MAX = 1_000_000;
+  private static final int SHOWN_CHARS = 30;
   private static final Pattern PART =
       Pattern.compile("((?:[0-9]{1,18}:)?)([1-9][0-9]{0,17})(?:\\.\\.([1-9][0-9]{0,17}))?");
 
@@ -42,6 +43,12 @@ final class ChangeIds {
       }
     }
     return this;
+  }
+
+  /** Returns the beginning of a list. The steps of a large deletion have thousands of ids. */
+  static String shortened(String list) {
+    int cut = list.indexOf(',', SHOWN_CHARS);
+    return cut < 0 ? list : list.substring(0, cut) + ",…";
   }
 
   boolean isEmpty() {

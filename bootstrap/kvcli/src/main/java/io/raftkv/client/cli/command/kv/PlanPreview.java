@@ -92,6 +92,7 @@ final class PlanPreview {
         switch (obstacle) {
           case "changed" -> ifChanged;
           case "lease_ended" -> "its lease has ended";
+          case "lock" -> "it belongs to a lock";
           case "expired" -> "its time to live is over";
           case "forbidden" -> "you may not write it";
           case "too_large" -> "it exceeds the server's limits";

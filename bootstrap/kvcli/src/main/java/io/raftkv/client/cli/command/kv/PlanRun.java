@@ -47,6 +47,7 @@ final class PlanRun {
   private final PlanPreview preview;
   private final ChangeIds written = new ChangeIds();
   private Path path = Path.of(""); // of the saved plan, once the store is known
+  private boolean isResumed;
   private long reverted;
   private long pendingRequests;
 
@@ -172,6 +173,7 @@ final class PlanRun {
       printPlan(goal);
       if (!dryRun) {
         confirm("Continue with these keys?");
+        isResumed = true;
         apply(plan, choices.apply(goal));
       }
       return true;
@@ -223,7 +225,7 @@ final class PlanRun {
 
   private void printPlan(PlanFile.Goal goal) {
     if (kind == Kind.UNDO) {
-      preview.printTotals("change", goal.to(), "change " + goal.to());
+      preview.printTotals("change", goal.to(), "change " + ChangeIds.shortened(goal.to()));
     } else {
       preview.printTotals("to", goal.moment().toString(), goal.moment().toString());
     }
@@ -270,7 +272,9 @@ final class PlanRun {
       }
       cli.print(fields);
     } else {
-      String back = namesChange ? "; kvcli undo --change " + written + " takes that back" : "";
+      String effect =
+          isResumed ? " takes back this run, but not the earlier one" : " takes that back";
+      String back = namesChange ? "; kvcli undo --change " + written + effect : "";
       cli.out().println("Reverted " + keys(reverted) + back);
     }
     cli.out().flush();

@@ -6,11 +6,7 @@ import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.io.Moment;
 import io.raftkv.client.cli.transport.KeyEncoding;
 import java.time.Instant;
-import java.util.List;
-import java.util.Objects;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -25,9 +21,6 @@ import picocli.CommandLine.Parameters;
       "If it stops, run it again: the plan stays in $XDG_STATE_HOME/raftkv/undos until it is done."
     })
 public final class UndoCommand implements Runnable {
-  /** With so many keys at least, the server lists only the steps of deletions. */
-  private static final String ONLY_DELETIONS = "&min_keys=999999999";
-
   private final CliContext cli;
 
   @Parameters(
@@ -108,53 +101,29 @@ public final class UndoCommand implements Runnable {
 
   /** Finds the row with the time, or else the newest one, and says which it is. */
   private ChangeIds find(UndoCalls server, @Nullable Instant at) {
-    JsonNode row = at == null ? new ChangeRows(server, prefix, "").next() : rowAt(server, at);
-    if (row == null) {
+    ChangeSearch search = new ChangeSearch(server, prefix);
+    ChangeSearch.Found found = at == null ? search.newest() : search.at(at);
+    if (found == null) {
       throw new CliException(
           CliException.REFUSED,
           "the history has no such change; kvcli changes lists those that it has, with their times");
     }
+    JsonNode row = found.row().json();
     if (!row.has("id")) {
       throw UndoCalls.cannotUndo();
     }
     if (!cli.json()) {
-      cli.out().println(describe(row));
+      cli.out().println(ChangeSearch.describe(row));
     }
-    return new ChangeIds().add(row.path("id").asText());
-  }
-
-  private @Nullable JsonNode rowAt(UndoCalls server, Instant at) {
-    List<JsonNode> rows =
-        rowsAt(at, new ChangeRows(server, prefix, "&since=" + at + "&until=" + at));
-    if (rows.size() > 1) {
-      throw new CliException(
-          CliException.REFUSED,
-          "several changes have this time; name one with --change, or give a longer PREFIX\n  "
-              + rows.stream().map(UndoCommand::describe).collect(Collectors.joining("\n  ")));
+    if (found.series().size() > 1) {
+      ChangeIds all = new ChangeIds();
+      found.series().forEach(step -> all.add(step.ids().toString()));
+      cli.out().flush();
+      cli.err()
+          .println(
+              "Warning: this may be only one of %d steps, as of an import; --change %s undoes all of them"
+                  .formatted(found.series().size(), all));
     }
-    if (rows.isEmpty() || !rows.getFirst().path("bulk_delete").asBoolean()) {
-      return rows.isEmpty() ? null : rows.getFirst();
-    }
-    // The further steps of a deletion have later times.
-    return rowsAt(at, new ChangeRows(server, prefix, "&since=" + at + ONLY_DELETIONS)).stream()
-        .filter(row -> row.path("bulk_delete").asBoolean())
-        .findFirst()
-        .orElse(null);
-  }
-
-  private static List<JsonNode> rowsAt(Instant at, ChangeRows rows) {
-    return Stream.generate(rows::next)
-        .takeWhile(Objects::nonNull)
-        .filter(row -> ChangeRows.timeOf(row).equals(at))
-        .toList();
-  }
-
-  private static String describe(JsonNode row) {
-    return "Change %s at %s%s: %s"
-        .formatted(
-            row.path("id").asText(),
-            Moment.format(ChangeRows.timeOf(row)),
-            row.hasNonNull("author") ? " by " + UndoCalls.author(row) : "",
-            ChangeRows.counts(row));
+    return found.row().ids();
   }
 }

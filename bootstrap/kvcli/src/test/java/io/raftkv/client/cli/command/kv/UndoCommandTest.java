@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests of {@code kvcli undo}. */
 final class UndoCommandTest {
@@ -97,11 +99,49 @@ final class UndoCommandTest {
     }
   }
 
+  private static String row(int id, int second, int written, int deleted) {
+    return "{'id':'%s','time':'%s','written':%s,'deleted':%s,'bulk_delete':%s}"
+        .formatted(id, Instant.ofEpochSecond(second), written, deleted, deleted > 1)
+        .replace('\'', '"');
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", " --time 1970-01-01T00:00:10Z", " --time 1970-01-01T00:00:11Z"})
+  void anyStepNamesTheWholeDeletionEvenIfTheLastHasOneKey(String time) throws IOException {
+    rows =
+        String.join(
+            ",",
+            row(6, 12, 0, 0),
+            row(5, 11, 0, 1),
+            row(4, 10, 0, 500),
+            row(3, 9, 0, 500),
+            row(2, 8, 0, 1),
+            row(1, 8, 500, 0));
+    try (CannedServer server = server()) {
+      assertEquals("", run(server, "undo --dry-run" + time).err());
+      assertEquals(List.of("5", "4", "3"), changesAskedFor(server));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", " --time 1970-01-01T00:00:09Z", " --time 1970-01-01T00:00:11Z"})
+  void aStepOfAnImportNamesTheOthers(String time) throws IOException {
+    rows =
+        String.join(",", row(5, 13, 7, 0), row(4, 11, 500, 0), row(3, 9, 500, 0), row(2, 8, 1, 0));
+    try (CannedServer server = server()) {
+      String warning = run(server, "undo --dry-run" + time).err();
+      assertTrue(warning.contains("one of 3 steps, as of an import; --change 3..5 "), warning);
+      assertEquals(1, changesAskedFor(server).size());
+    }
+  }
+
   @Test
   void takesListsOfChanges() throws IOException {
     try (CannedServer server = server()) {
       assertTrue(run(server, "undo --dry-run --change 3:8,5,3..4").out().contains("3..5,3:8:"));
       assertEquals(List.of("5", "4", "3", "3:8"), changesAskedFor(server));
+      String many = "undo --dry-run --change 1001,1003,1005,1007,1009,1011,1013,1015";
+      assertTrue(run(server, many).out().contains(",1013,…: "));
       for (String wrong : List.of("0", "5..4", "1,", "1..99999999", "x")) {
         assertEquals(2, run(server, "undo --change " + wrong).code(), wrong);
       }
