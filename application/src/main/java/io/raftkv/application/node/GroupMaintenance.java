@@ -8,6 +8,7 @@ import io.raftkv.application.shard.host.ReplicaHost;
 import io.raftkv.application.store.HistoryCompactor;
 import io.raftkv.domain.history.ChangeHistory;
 import io.raftkv.domain.history.EarlyEnd;
+import io.raftkv.domain.state.StateMachine;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -70,11 +71,18 @@ public final class GroupMaintenance {
     host.all().forEach(this::compact);
   }
 
-  private void logEarlyEnd(ChangeHistory history) {
+  private void logEarlyEnd(StateMachine state) {
+    ChangeHistory history = state.history();
+    if (state.ownership().journal().pollRelease() && !history.hasBlocks()) {
+      log.info(
+          getClass(),
+          "the history of the keys that have moved to another shard has ended early: this node"
+              + " keeps it in the heap");
+    }
     EarlyEnd why = history.pollEarlyEnd();
     if (why != null) {
       String line = "the history before revision " + history.readFloor() + " has ended early: ";
-      if (why == EarlyEnd.COMPACTION) {
+      if (why == EarlyEnd.COMPACTION || why == EarlyEnd.SNAPSHOT) {
         log.info(getClass(), line + reason(why));
       } else {
         log.warn(getClass(), line + reason(why));
@@ -89,6 +97,9 @@ public final class GroupMaintenance {
               + " cluster or at its primary";
       case COMPACTION -> "it was compacted, and this node keeps it in the heap";
       case PERIODIC_ERASURE -> "clients had compacted it more than storage.erase_interval ago";
+      case SNAPSHOT ->
+          "this node has loaded a snapshot without it, at its start or from its leader; with values"
+              + " on disk (storage.disk_quota_bytes), a node's snapshots keep it";
       case DISK -> "the disk is short of room";
       case REVISION_JUMP ->
           "the revisions have jumped, after a restore, a forced promotion, a standby's new copy, a"
@@ -97,7 +108,7 @@ public final class GroupMaintenance {
   }
 
   private void compact(Group group) {
-    logEarlyEnd(group.stateMachine().history());
+    logEarlyEnd(group.stateMachine());
     group.trimHistory();
     group.measureHistory();
     HistoryCompactor compactor = group.historyCompactor();

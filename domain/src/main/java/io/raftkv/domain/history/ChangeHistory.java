@@ -171,6 +171,13 @@ public final class ChangeHistory {
     dropUpTo(revision);
   }
 
+  /** Drops what is compacted from a loaded history, and notes if it begins later than that. */
+  @DomainOnly
+  public synchronized void loaded(long compacted) {
+    earlyEnd = readFloor > compacted ? EarlyEnd.SNAPSHOT : null;
+    dropBefore(compacted);
+  }
+
   /** Returns why history has last ended early since the previous call; null if it has not. */
   public synchronized @Nullable EarlyEnd pollEarlyEnd() {
     EarlyEnd why = earlyEnd;

@@ -11,5 +11,7 @@ public enum EarlyEnd {
   /** The disk was short of room. */
   DISK,
   /** The revisions go on at a much higher number, which no earlier one leads to. */
-  REVISION_JUMP
+  REVISION_JUMP,
+  /** The state was loaded from a snapshot that lacks the history since the last compaction. */
+  SNAPSHOT
 }

@@ -156,7 +156,7 @@ public final class StateLoader extends StateCheck {
             blocks,
             Mark.beginning(at.revision() - undone.size(), millis, at.appliedIndex()));
     undone.forEach(changes -> loaded.add(changes, List.of()));
-    loaded.dropBefore(compacted());
+    loaded.loaded(compacted());
     return loaded;
   }
 

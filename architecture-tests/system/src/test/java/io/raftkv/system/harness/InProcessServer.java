@@ -84,6 +84,10 @@ public final class InProcessServer implements AutoCloseable {
     return node.id().equals(node.leaderId());
   }
 
+  public URI etcdUri() {
+    return node.etcdUri().orElseThrow();
+  }
+
   public String grpcAddress() {
     return node.grpcAddress().orElseThrow();
   }
