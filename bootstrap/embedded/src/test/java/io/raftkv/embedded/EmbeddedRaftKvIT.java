@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.client.RaftKvClient;
+import io.raftkv.client.RaftKvException;
 import io.raftkv.testkit.tls.CertificateSpec;
 import io.raftkv.testkit.tls.TestCa;
 import java.io.IOException;
@@ -180,6 +182,21 @@ final class EmbeddedRaftKvIT {
       assertFalse(System.getProperties().containsKey("jdk.tls.rejectClientInitiatedRenegotiation"));
       assertEquals(filter, Files.exists(coreFilter) ? Files.readString(coreFilter) : "");
       assertSame(handler, Thread.getDefaultUncaughtExceptionHandler());
+    }
+  }
+
+  @Test
+  void aClientAtAnotherPortSaysWhichItNeeds() {
+    try (EmbeddedRaftKv store = EmbeddedRaftKv.builder().start()) {
+      for (URI wrong : List.of(store.httpUri(), store.etcdUris().getFirst())) {
+        try (RaftKvClient client =
+            RaftKvClient.builder()
+                .endpoints(wrong.getAuthority())
+                .deadline(Duration.ofSeconds(2))
+                .build()) {
+          assertFails(RaftKvException.class, "needs RaftKV's gRPC port", () -> client.get("k"));
+        }
+      }
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.raftkv.system.kvcli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.system.harness.InProcessServer;
@@ -216,5 +217,15 @@ final class KvCliIT {
   void statisticsAreShown() throws Exception {
     assertTrue(cli("stats").out().contains("  Key Count: 0\n"));
     assertTrue(cli("--json", "stats").out().startsWith("{\"gets\":0,"));
+  }
+
+  @Test
+  void kvcliSaysWhichPortItNeeds() throws Exception {
+    Ended overHttp = cli("--server", server.grpcAddress(), "put", "k", "v");
+    assertEquals(3, overHttp.code());
+    assertTrue(overHttp.err().contains("is a gRPC port; name the HTTP port"), overHttp.err());
+    assertFalse(overHttp.err().contains("may or may not"), overHttp.err());
+    Ended overGrpc = cli("--protocol", "grpc", "--server", address, "--timeout", "2s", "get", "k");
+    assertTrue(overGrpc.err().contains("gRPC port"), overGrpc.err());
   }
 }
