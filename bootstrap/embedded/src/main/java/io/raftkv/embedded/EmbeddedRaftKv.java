@@ -317,7 +317,9 @@ public final class EmbeddedRaftKv implements AutoCloseable {
           for (List<String> flags : NodeSettings.flags(given, adapters, store.folder)) {
             var changes =
                 adapters.of("n" + (store.nodes.size() + 1), NodeSettings.needsOwnLog(flags));
-            store.nodes.add(new EmbeddedNode(() -> Server.get().start(flags, changes)));
+            boolean sharesClock = adapters.shareClock();
+            store.nodes.add(
+                new EmbeddedNode(() -> Server.get().start(flags, changes, sharesClock)));
           }
           var _ = store.awaitLeader();
           ready = true;

@@ -1,7 +1,6 @@
 package io.raftkv.embedded;
 
 import io.raftkv.application.port.log.ReplicatedLog;
-import java.time.Clock;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -55,11 +54,13 @@ final class NodeAdapters {
     byPort.computeIfPresent(
         ReplicatedLog.class,
         (_, change) -> own -> GuardedLog.of((ReplicatedLog) own, change, needsOwnLog));
-    if (all.stream()
-        .noneMatch(given -> given.port().equals(InstantSource.class) && given.node() != null)) {
-      byPort.put(Clock.class, UnaryOperator.identity()); // no node has a clock of its own
-    }
     return byPort;
+  }
+
+  /** Returns whether no node has a clock of its own. */
+  boolean shareClock() {
+    return all.stream()
+        .noneMatch(given -> given.port().equals(InstantSource.class) && given.node() != null);
   }
 
   /** Runs the test's function with the test's class loader, in place of the server's. */

@@ -56,13 +56,14 @@ final class Server {
   }
 
   /** Starts a node, and blocks until it has read its data. */
-  NodeRun start(List<String> flags, Map<Class<?>, UnaryOperator<Object>> adapters) {
+  NodeRun start(
+      List<String> flags, Map<Class<?>, UnaryOperator<Object>> adapters, boolean sharesClock) {
     Object node =
         call(
             () ->
                 type("InProcessNode")
-                    .getMethod("start", List.class, Map.class)
-                    .invoke(null, flags, adapters));
+                    .getMethod("start", List.class, Map.class, boolean.class)
+                    .invoke(null, flags, adapters, sharesClock));
     InvocationHandler calls =
         (_, method, _) ->
             call(() -> type("InProcessNode").getMethod(method.getName()).invoke(node));

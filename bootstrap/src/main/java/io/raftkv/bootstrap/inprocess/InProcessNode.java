@@ -45,13 +45,14 @@ public final class InProcessNode implements AutoCloseable {
    * @throws IllegalStateException if the server cannot start for another reason
    */
   public static InProcessNode start(List<String> flags) {
-    return start(flags, Map.of());
+    return start(flags, Map.of(), false);
   }
 
   /** Works as {@link #start(List)}, with a test's {@link Adapters}. */
   public static InProcessNode start(
-      List<String> flags, Map<Class<?>, UnaryOperator<Object>> adapters) {
-    InProcessNode created = new InProcessNode(configuration(flags), new Adapters(adapters));
+      List<String> flags, Map<Class<?>, UnaryOperator<Object>> adapters, boolean sharesClock) {
+    InProcessNode created =
+        new InProcessNode(configuration(flags), new Adapters(adapters, sharesClock));
     boolean serves = false;
     try {
       String reason = created.node.start();

@@ -8,7 +8,6 @@ import io.raftkv.application.port.log.SnapshotStore;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
-import java.time.Clock;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Objects;
@@ -19,10 +18,11 @@ import java.util.function.UnaryOperator;
  *
  * @param byPort for each port, a function from the node's own adapter to the one to use. The ports
  *     are {@link ReplicatedLog}, {@link SnapshotStore}, {@link BackupStore} and {@link
- *     InstantSource}. The key {@link Clock} says that all nodes have the same InstantSource
+ *     InstantSource}
+ * @param sharesClock whether all nodes have the same InstantSource
  */
-public record Adapters(Map<Class<?>, UnaryOperator<Object>> byPort) {
-  public static final Adapters OWN = new Adapters(Map.of());
+public record Adapters(Map<Class<?>, UnaryOperator<Object>> byPort, boolean sharesClock) {
+  public static final Adapters OWN = new Adapters(Map.of(), false);
 
   /** Returns the adapter to use for the port. */
   public <T> T of(Class<T> port, T own) {
@@ -32,10 +32,6 @@ public record Adapters(Map<Class<?>, UnaryOperator<Object>> byPort) {
   /** Returns whether the test has its own adapter for the port. */
   public boolean replaces(Class<?> port) {
     return byPort.containsKey(port);
-  }
-
-  public boolean sharesClock() {
-    return replaces(Clock.class);
   }
 
   /** Returns the replication with the test's log in front of its own. */
