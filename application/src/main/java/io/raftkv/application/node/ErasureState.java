@@ -47,13 +47,11 @@ public final class ErasureState {
     this.log = log;
   }
 
-  /** Reads the file, or creates it with a first interval that begins now. Blocks. */
-  public void load(Instant now) {
-    load(now, true);
-  }
-
-  /** Works as the method above. Without intervals, only a request creates the file. */
-  synchronized void load(Instant now, boolean hasIntervals) {
+  /**
+   * Reads the file, or creates it with a first interval that begins now. Without intervals, only a
+   * request creates the file. Blocks.
+   */
+  public synchronized void load(Instant now, boolean hasIntervals) {
     last = now;
     try {
       String text = file.read();

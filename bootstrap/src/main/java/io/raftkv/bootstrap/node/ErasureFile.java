@@ -20,10 +20,6 @@ record ErasureFile(Path dataFolder, Path raftFolder) implements ErasureState.Sto
   private static final Pattern SET_ASIDE =
       Pattern.compile(".*\\.rkv\\.bad.*|" + DataDirectory.LOG + "\\.migrated-.*|lost-writes");
 
-  ErasureFile(Path dataFolder) {
-    this(dataFolder, dataFolder);
-  }
-
   @Override
   public List<String> filesSetAside() throws IOException {
     Set<String> found = new TreeSet<>();

@@ -47,8 +47,8 @@ final class ErasureScheduleTest {
   @BeforeEach
   void start() {
     ServerLog log = new Log4jServerLog();
-    file = new ErasureState(new ErasureFile(folder), log);
-    file.load(now);
+    file = new ErasureState(new ErasureFile(folder, folder), log);
+    file.load(now, true);
 
     schedule =
         new ErasureSchedule(
