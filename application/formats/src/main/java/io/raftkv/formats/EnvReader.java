@@ -4,8 +4,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads a {@code .env} file with the quotes of Docker Compose, and replaces no variables. The
- * libraries for this format read only from paths, and name no line in their errors.
+ * Reads a {@code .env} file with the quotes of Docker Compose, and replaces no variables.
+ * dotenv-java 3.2 changes values: it cuts {@code pa#ss} to {@code pa}, keeps single quotes, and
+ * drops all keys after an open quote. It also refuses {@code export}, and names no line.
  */
 final class EnvReader {
   private static final Pattern LINE_END = Pattern.compile("[ \\t]*+(#[^\\n]*+)?(\\n|\\z)");

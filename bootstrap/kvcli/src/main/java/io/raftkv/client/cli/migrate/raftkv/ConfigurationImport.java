@@ -10,17 +10,8 @@ import io.raftkv.terminal.TaskProgress;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileSystemLoopException;
-import java.nio.file.FileVisitOption;
-import java.nio.file.FileVisitResult;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /** The import of a configuration file or a directory, whose keys are all in memory. */
@@ -59,83 +50,23 @@ public final class ConfigurationImport implements ImportCheck.Keys {
   /** Reads each file below a directory as the value of a key that is the prefix and its path. */
   public static ConfigurationImport ofDirectory(Path directory, String prefix) throws IOException {
     DirectoryReader reader = new DirectoryReader(directory, prefix);
-    Files.walkFileTree(directory, Set.of(FileVisitOption.FOLLOW_LINKS), Integer.MAX_VALUE, reader);
-    reader.keys.sort(
-        Comparator.comparing(KeyState::key, ByteString.unsignedLexicographicalComparator()));
+    List<KeyState> keys = reader.read();
     return new ConfigurationImport(
-        reader.keys,
-        reader.hasHidden ? List.of("names that begin with a dot are left out") : List.of());
+        keys, reader.hasHidden() ? List.of("names that begin with a dot are left out") : List.of());
   }
 
-  private static final class DirectoryReader extends SimpleFileVisitor<Path> {
-    private final Path root;
-    private final String prefix;
-    private final List<KeyState> keys = new ArrayList<>();
-    private long bytes;
-    private boolean hasHidden;
-
-    DirectoryReader(Path root, String prefix) {
-      this.root = root;
-      this.prefix = prefix;
-    }
-
-    @Override
-    public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
-      return isHidden(directory) ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
-    }
-
-    @Override
-    public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-      String name = root.relativize(file).toString();
-      String shown = TerminalText.printable(file.toString());
-      if (isHidden(file)) {
-        return FileVisitResult.CONTINUE;
-      }
-      if (!attributes.isRegularFile()) {
-        throw refusal(shown + " is neither a file nor a directory");
-      }
-      if (name.contains("\ufffd")) {
-        throw refusal("the name of " + shown + " is not text in the encoding of your locale");
-      }
-      bytes += name.length() + attributes.size();
-      refuseTooLarge(root, bytes);
-      try {
-        keys.add(key(ByteString.copyFromUtf8(prefix + name), Files.readAllBytes(file)));
-      } catch (IOException e) {
-        return visitFileFailed(file, e);
-      }
-      return FileVisitResult.CONTINUE;
-    }
-
-    @Override
-    public FileVisitResult visitFileFailed(Path file, IOException why) {
-      if (isHidden(file)) {
-        return FileVisitResult.CONTINUE;
-      }
-      throw why instanceof FileSystemLoopException
-          ? refusal(TerminalText.printable(file.toString()) + " is a link to a directory above it")
-          : FileImport.unreadable(file, why);
-    }
-
-    private boolean isHidden(Path path) {
-      boolean isHidden = !path.equals(root) && String.valueOf(path.getFileName()).startsWith(".");
-      hasHidden |= isHidden;
-      return isHidden;
-    }
-  }
-
-  private static KeyState key(ByteString key, byte[] value) {
+  static KeyState key(ByteString key, byte[] value) {
     return new KeyState(key, ByteString.copyFrom(value), 0, 0);
   }
 
-  private static void refuseTooLarge(Path source, long bytes) {
+  static void refuseTooLarge(Path source, long bytes) {
     if (bytes > BYTES_MAX) {
       throw refusal(
           "%s has more than %d MiB; import it in parts".formatted(source, BYTES_MAX >> 20));
     }
   }
 
-  private static CliException refusal(String why) {
+  static CliException refusal(String why) {
     return new CliException(CliException.USAGE, why + "; nothing was written");
   }
 
