@@ -54,8 +54,6 @@ fi
 kill -INT $clients
 wait $clients
 
-kvcli history app/1
-kvcli diff app/ --since "$moment"
 cat "$work/clients"
 [ "$(digest)" = "$before" ] || { echo "the keys differ from those before the deletion" >&2; exit 1; }
 if grep -q 'Non-2xx\|Socket errors' "$work/clients"; then echo "writes of the clients have failed" >&2; exit 1; fi
