@@ -9,6 +9,7 @@ import io.raftkv.application.api.kv.ReadReply;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.mvcc.VersionedValue;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -68,28 +70,44 @@ public final class Revert {
             .add(change);
       }
     }
-    return writeAll(batches.values(), groupOf)
+    return writeAll(batches.values(), groupOf, true)
         .thenCompose(_ -> recheckAll(changes))
         .thenApply(_ -> new Result(skipped, failure, List.copyOf(written)));
   }
 
   private CompletableFuture<Void> writeAll(
-      Collection<List<Command.Change>> batches, ToLongFunction<Key> groupOf) {
+      Collection<List<Command.Change>> batches, ToLongFunction<Key> groupOf, boolean mayRead) {
     return CompletableFuture.allOf(
-        batches.stream().map(batch -> write(batch, groupOf)).toArray(CompletableFuture<?>[]::new));
+        batches.stream()
+            .map(batch -> write(batch, groupOf, mayRead))
+            .toArray(CompletableFuture<?>[]::new));
   }
 
-  /** Writes a batch. If a key prevents that, halves the batch until the key is alone. */
-  private CompletableFuture<Void> write(List<Command.Change> batch, ToLongFunction<Key> groupOf) {
+  /**
+   * Writes a batch. If a key prevents that, halves the batch until the key is alone.
+   *
+   * @param mayRead whether to look for changed keys first, so that the others stay one change
+   */
+  private CompletableFuture<Void> write(
+      List<Command.Change> batch, ToLongFunction<Key> groupOf, boolean mayRead) {
+    if (batch.isEmpty()) {
+      return CompletableFuture.completedFuture(null);
+    }
     return store
         .batch(batch, null)
         .thenComposeAsync(
             reply -> {
               Obstacle obstacle = obstacle(reply);
+              if (obstacle == Obstacle.CHANGED && mayRead && batch.size() > 1) {
+                return withoutChanged(batch)
+                    .thenComposeAsync(rest -> write(rest, groupOf, false), worker);
+              }
               if (obstacle != null && batch.size() > 1) {
                 int half = batch.size() / 2;
                 return writeAll(
-                    List.of(batch.subList(0, half), batch.subList(half, batch.size())), groupOf);
+                    List.of(batch.subList(0, half), batch.subList(half, batch.size())),
+                    groupOf,
+                    mayRead);
               }
               if (obstacle != null) {
                 skipped.put(batch.getFirst().key(), obstacle);
@@ -104,6 +122,27 @@ public final class Revert {
             worker);
   }
 
+  /** Skips the keys that are known to have changed, and returns the other changes. */
+  private CompletableFuture<List<Command.Change>> withoutChanged(List<Command.Change> batch) {
+    return readEach(
+            batch,
+            (change, reply) -> {
+              if (breaks(change.precondition(), reply)) {
+                skipped.put(change.key(), Obstacle.CHANGED);
+              }
+            })
+        .thenApply(_ -> batch.stream().filter(one -> !skipped.containsKey(one.key())).toList());
+  }
+
+  private static boolean breaks(Precondition unchanged, ReadReply reply) {
+    if (unchanged instanceof Precondition.RevisionIn(List<Long> revisions)) {
+      return reply instanceof ReadReply.Found(VersionedValue now, long _)
+          ? !revisions.contains(now.modRevision())
+          : reply instanceof ReadReply.NotFound;
+    }
+    return unchanged instanceof Precondition.Absent && reply instanceof ReadReply.Found;
+  }
+
   private static @Nullable Obstacle obstacle(WriteReply reply) {
     return switch (reply) {
       case WriteReply.Applied(Outcome.PreconditionFailed _) -> Obstacle.CHANGED;
@@ -114,28 +153,40 @@ public final class Revert {
     };
   }
 
-  /** Reads the changed keys one after the other, since their values may have any size. */
+  /** Takes back the skip of each changed key that has the wanted state. */
   private CompletableFuture<Void> recheckAll(List<Command.Change> changes) {
+    return readEach(
+        changes.stream().filter(one -> skipped.get(one.key()) == Obstacle.CHANGED).toList(),
+        (change, reply) -> {
+          if (isInEffect(change, reply)) {
+            skipped.remove(change.key());
+          }
+        });
+  }
+
+  /** Reads keys one after the other, since their values may have any size. Ends at a failure. */
+  private CompletableFuture<Void> readEach(
+      List<Command.Change> changes, BiConsumer<Command.Change, ReadReply> action) {
     CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
     for (Command.Change change : changes) {
-      if (skipped.get(change.key()) == Obstacle.CHANGED) {
-        done =
-            done.thenCompose(
-                _ -> failure == null ? recheck(change) : CompletableFuture.completedFuture(null));
-      }
+      done =
+          done.thenCompose(
+              _ ->
+                  failure == null ? read(change, action) : CompletableFuture.completedFuture(null));
     }
     return done;
   }
 
-  private CompletableFuture<Void> recheck(Command.Change change) {
+  private CompletableFuture<Void> read(
+      Command.Change change, BiConsumer<Command.Change, ReadReply> action) {
     return store
         .get(change.key(), ReadConsistency.LINEARIZABLE)
         .thenAcceptAsync(
             reply -> {
               if (reply instanceof ReadFailure.Refused(Refusal why)) {
                 failure = new WriteReply.Refused(why);
-              } else if (isInEffect(change, reply)) {
-                skipped.remove(change.key());
+              } else {
+                action.accept(change, reply);
               }
             },
             worker);

@@ -174,7 +174,7 @@ final class UndoRoutesTest extends HttpTestCase {
     assertEquals(200, post("/admin/compact", "{\"revision\":7}").status());
 
     for (int i = 0; i < 2; i++) {
-      String written = i == 0 ? "\"8\",\"9\"" : "";
+      String written = i == 0 ? "\"8\"" : "";
       assertEquals(
           "{\"reverted\":3,\"change_ids\":[%s],\"skipped\":[{\"key\":\"raced\",\"obstacle\":\"changed\"}]}\n"
               .formatted(written),
@@ -236,6 +236,22 @@ final class UndoRoutesTest extends HttpTestCase {
 
     assertEquals(before, texts(json(get("/keys?limit=0&values=true")), "key"));
     assertTrue(diff(time).stream().allMatch(page -> page.get("changes").isEmpty()));
+  }
+
+  @Test
+  void conflictsDoNotSplitTheOtherKeysIntoManyChanges() throws IOException {
+    putMany(1);
+    String time = tick();
+    delete("/keys?prefix=&all=true");
+    JsonNode plan = diff(time).getFirst();
+    put("/keys/10", "later");
+    put("/keys/300", "later");
+
+    JsonNode done = json(post("/revert", plan.toString()));
+
+    assertEquals(List.of("10", "300"), texts(done.get("skipped"), "key"));
+    assertEquals(plan.get("changes").size() - 2, done.get("reverted").asInt());
+    assertEquals(1, done.get("change_ids").size());
   }
 
   private void putMany(int step) throws IOException {
