@@ -28,7 +28,8 @@ record Interpolation(
   /** The placeholders of shells, Spring, Kubernetes, templates and Windows. */
   private static final Pattern PLACEHOLDER =
       Pattern.compile(
-          "[$#]\\{.*}|\\$\\(.*\\)|\\{\\{.*}}|%[A-Z_][A-Z0-9_]*%|\\$env:\\w+|\\$[a-z]+_[a-z_]+",
+          "[$#]\\{.*}|\\$\\(.*\\)|\\{\\{.*}}|%[A-Z_][A-Z0-9_]*%|\\$env:\\w+|\\$[a-z]+_[a-z_]+"
+              + "|\\{(env|file)[:.].*}|<%.*%>",
           Pattern.DOTALL);
 
   /** Returns whether the whole text is a placeholder that some program has failed to replace. */

@@ -88,6 +88,8 @@ final class InterpolationTest {
         "%JWT%",
         "#{jwt}",
         "$env:JWT",
+        "{env:JWT}",
+        "<%= ENV['JWT'] %>",
         "$jwt_secret",
         "old,${JWT}"
       })
