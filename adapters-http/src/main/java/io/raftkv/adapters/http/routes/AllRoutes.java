@@ -51,7 +51,7 @@ public final class AllRoutes {
     addKeys(routes, new KeyRoutes(useCases.node()), new KeyDetailRoutes(useCases.deadlines()));
     addStore(routes, useCases.deadlines());
     new ImportRoutes(useCases).addTo(routes);
-    UndoRoutes.addTo(routes, useCases.standbyFeed().changes()::storeId);
+    UndoRoutes.addTo(routes, useCases.standbyFeed().changes()::storeId, useCases.standby());
     CopyRoutes.addTo(routes);
     routes.add(UsageRoute.route());
     addLeases(routes);

@@ -256,6 +256,8 @@ final class StandbyIT {
     assertEquals("standby", west.post("/leases", "{\"ttl\":\"1m\"}").code());
     assertEquals("standby", west.get("/ready?primary=true").code());
     expect(200, east.get("/ready?primary=true"));
+    assertTrue(west.get("/revert").body().contains("\"standby\":true"));
+    assertFalse(east.get("/revert").body().contains("standby"));
     expect(
         200,
         west.post(

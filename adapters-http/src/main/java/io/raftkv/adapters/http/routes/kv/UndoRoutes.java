@@ -16,6 +16,7 @@ import io.raftkv.adapters.http.routes.common.LeaseId;
 import io.raftkv.adapters.http.routes.common.Preconditions;
 import io.raftkv.adapters.http.routes.common.RequestParser;
 import io.raftkv.application.admission.CallerShards;
+import io.raftkv.application.api.admin.Standby;
 import io.raftkv.application.api.kv.HistoryReply;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.api.kv.ReadFailure;
@@ -61,7 +62,7 @@ public final class UndoRoutes {
   private UndoRoutes() {}
 
   /** Adds the routes. {@code storeId} may block, and returns 0 if it cannot create an identity. */
-  public static void addTo(Routes routes, LongSupplier storeId) {
+  public static void addTo(Routes routes, LongSupplier storeId, Standby standby) {
     routes
         .add(ChangesRoute.route())
         .add(
@@ -83,7 +84,7 @@ public final class UndoRoutes {
                     Methods.GET,
                     Rule.READ_KEYS,
                     "get the identity of your key space, for a saved diff",
-                    call -> call.onWorker(() -> keySpace(call, storeId.getAsLong())))
+                    call -> call.onWorker(() -> keySpace(call, storeId.getAsLong(), standby)))
                 .on(
                     Methods.POST,
                     Rule.WRITE_KEYS,
@@ -159,7 +160,7 @@ public final class UndoRoutes {
   }
 
   /** Names the store and the caller's root. With another of either, a diff means other keys. */
-  private static void keySpace(HttpCall call, long storeId) {
+  private static void keySpace(HttpCall call, long storeId, Standby standby) {
     if (storeId == Command.NO_STORE_ID) {
       throw new RequestException(
           503, "no_leader", "the store has no identity yet, and cannot write one now; try again");
@@ -169,7 +170,14 @@ public final class UndoRoutes {
     UUID id =
         UUID.nameUUIDFromBytes(
             ByteBuffer.allocate(Long.BYTES + prefix.length).putLong(storeId).put(prefix).array());
-    call.json(200, json -> json.writeStringField("key_space", id.toString()));
+    call.json(
+        200,
+        json -> {
+          json.writeStringField("key_space", id.toString());
+          if (!standby.status().takesWrites()) {
+            json.writeBooleanField("standby", true);
+          }
+        });
   }
 
   private static void revert(HttpCall call) {

@@ -135,6 +135,9 @@ final class PlanRun {
       Consumer<Consumer<JsonNode>> diff,
       Function<PlanFile.Goal, String> choices)
       throws IOException {
+    if (!dryRun) {
+      server.refuseStandby();
+    }
     try (PlanFile draft = PlanFile.draft(goal)) {
       diff.accept(page -> addToPlan(page, draft, goal));
       printPlan(goal);
@@ -172,6 +175,7 @@ final class PlanRun {
           });
       printPlan(goal);
       if (!dryRun) {
+        server.refuseStandby();
         confirm("Continue with these keys?");
         isResumed = true;
         apply(plan, choices.apply(goal));

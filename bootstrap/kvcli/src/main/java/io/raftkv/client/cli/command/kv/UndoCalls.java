@@ -27,6 +27,7 @@ final class UndoCalls implements AutoCloseable {
   private final String servers;
   private boolean wasServed;
   private boolean isOlder;
+  private boolean isStandby;
 
   UndoCalls(CliContext cli, KeyEncoding encoding) {
     this.encoding = encoding;
@@ -49,10 +50,21 @@ final class UndoCalls implements AutoCloseable {
     HttpReply reply = send("GET", "/revert", new byte[0]);
     isOlder = reply.status() == 404 || reply.status() == 405;
     if (!isOlder) {
-      return reply.orFail().json().path("key_space").asText();
+      JsonNode json = reply.orFail().json();
+      isStandby = json.path("standby").asBoolean();
+      return json.path("key_space").asText();
     }
     // An older server names no identity, so its address stands for one.
     return servers + " " + send("GET", "/auth/me", new byte[0]).json().findPath("root").asText();
+  }
+
+  /** Fails if the response to {@link #keySpace} has said that the store takes no writes. */
+  void refuseStandby() {
+    if (isStandby) {
+      throw new CliException(
+          CliException.REFUSED,
+          "this cluster is a standby, or demoted, and takes no writes; use the primary; nothing was changed");
+    }
   }
 
   /** Passes the changes of each page to the consumer, as an array. */

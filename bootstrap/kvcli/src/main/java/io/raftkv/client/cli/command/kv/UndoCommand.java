@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Takes back one change, and keeps the later ones. By default that is the newest change.",
       "It shows the values as a diff, and asks. A key that has changed again is named and left alone; the exit code is then 1.",
-      "If it stops, run it again: the plan stays in $XDG_STATE_HOME/raftkv/undos until it is done."
+      "If it stops, go on with --continue: the plan stays in $XDG_STATE_HOME/raftkv/undos until it is done."
     })
 public final class UndoCommand implements Runnable {
   private final CliContext cli;
@@ -49,6 +49,9 @@ public final class UndoCommand implements Runnable {
   @Option(names = "--yes", description = "do not ask")
   private boolean yes;
 
+  @Option(names = "--continue", description = "go on with an unfinished undo")
+  private boolean resumes;
+
   @Option(names = "--abandon", description = "give up an unfinished undo, and delete its plan")
   private boolean abandon;
 
@@ -65,6 +68,10 @@ public final class UndoCommand implements Runnable {
       throw new CliException(
           CliException.USAGE, "give one of --time and --change, and --abandon without --dry-run");
     }
+    if (resumes && (time != null || change != null || abandon)) {
+      throw new CliException(
+          CliException.USAGE, "--continue does not go with --time, --change or --abandon");
+    }
     if ("".equals(change)) { // from a script whose variable is empty
       throw new CliException(CliException.USAGE, "--change is empty");
     }
@@ -76,7 +83,7 @@ public final class UndoCommand implements Runnable {
     Predicate<PlanFile.Goal> continues =
         goal ->
             named == null
-                ? at == null || at.equals(goal.moment().time())
+                ? resumes || (at != null && at.equals(goal.moment().time()))
                 : goal.to().equals(named.toString());
     new PlanRun(cli, PlanRun.Kind.UNDO, prefix, KeyEncoding.of(base64), dryRun, yes)
         .perform(
@@ -84,6 +91,10 @@ public final class UndoCommand implements Runnable {
               if (abandon) {
                 run.abandon();
               } else if (!run.resume(continues, UndoCommand::choices)) {
+                if (resumes) {
+                  throw new CliException(
+                      CliException.REFUSED, "this prefix and store have no unfinished undo");
+                }
                 ChangeIds ids = named == null ? find(run.server(), at) : named;
                 run.begin(
                     new PlanFile.Goal(ids.toString(), new Moment(at, 0), false, Instant.now()),
@@ -96,7 +107,9 @@ public final class UndoCommand implements Runnable {
   }
 
   private static String choices(PlanFile.Goal goal) {
-    return "continue the undo without --time and --change, or give it up with --abandon";
+    return "finish the undo of change "
+        + ChangeIds.shortened(goal.to())
+        + " with --continue, or give it up with --abandon";
   }
 
   /** Finds the row with the time, or else the newest one, and says which it is. */
@@ -106,7 +119,9 @@ public final class UndoCommand implements Runnable {
     if (found == null) {
       throw new CliException(
           CliException.REFUSED,
-          "the history has no such change; kvcli changes lists those that it has, with their times");
+          at == null
+              ? "the history has no change of these keys"
+              : "the history has no such change; kvcli changes lists those that it has, with their times");
     }
     JsonNode row = found.row().json();
     if (!row.has("id")) {

@@ -148,9 +148,9 @@ final class UndoCommandTest {
     }
   }
 
-  /** The newest change is by then the undo's own first write. */
+  /** A later undo without options means a later mistake. */
   @Test
-  void aRepeatedCommandContinuesItsPlan() throws IOException {
+  void aPlanIsContinuedOnlyOnRequest() throws IOException {
     Reply done = written;
     written = new Reply(507, "{\"code\":\"store_full\",\"error\":\"full\"}");
     try (CannedServer server = server()) {
@@ -158,9 +158,24 @@ final class UndoCommandTest {
       assertTrue(run(server, "undo --yes --change 8").err().contains("nothing was changed"));
       rows = row(8, 10, false);
       written = done;
-      assertEquals(0, run(server, "undo --yes").code());
+      assertTrue(run(server, "undo --yes").err().contains("undo of change 7 with --continue"));
+      assertEquals(2, run(server, "undo --yes --continue --change 7").code());
+      assertEquals(0, run(server, "undo --yes --continue").code());
+      assertTrue(run(server, "undo --yes --continue").err().contains("no unfinished undo"));
       assertEquals(List.of("7"), changesAskedFor(server));
       assertEquals(1, run(server, "undo --abandon --yes").code());
+    }
+  }
+
+  @Test
+  void aStandbyShowsThePlanButGetsNoWritesAndLeavesNoPlan() throws IOException {
+    try (CannedServer server =
+        CannedServer.responding(
+            request -> Reply.ok(request.startsWith("GET /revert") ? "{\"standby\":true}" : PLAN))) {
+      assertEquals(0, run(server, "undo --change 7 --dry-run").code());
+      assertTrue(run(server, "undo --change 7 --yes").err().contains("is a standby"));
+      assertEquals(List.of(), server.writes());
+      assertTrue(run(server, "undo --abandon --yes").err().contains("no unfinished undo"));
     }
   }
 }
