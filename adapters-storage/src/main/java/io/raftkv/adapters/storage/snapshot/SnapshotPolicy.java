@@ -1,5 +1,6 @@
 package io.raftkv.adapters.storage.snapshot;
 
+import java.util.function.DoubleSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
@@ -41,7 +42,15 @@ final class SnapshotPolicy {
   /** The number of appends in a row without such a value that end a burst. */
   private static final int QUIET_APPENDS = 100;
 
+  /**
+   * The part by which each interval is randomly shorter or longer. All nodes have the same log, and
+   * would otherwise write their snapshots at once, so that no majority is quick.
+   */
+  private static final double JITTER = 0.2;
+
   private final IntSupplier parts;
+  private final DoubleSupplier random;
+  private double factor; // of the current interval
   private final LongSupplier addedValueBytes;
   private volatile long newestBytes;
   private volatile long historyBytes;
@@ -60,11 +69,19 @@ final class SnapshotPolicy {
    *     by the size of the log
    * @param parts supplies the number of such stretches of log that a start of the node replays
    * @param addedValueBytes supplies the bytes that this process has written to value files
+   * @param random supplies numbers from 0 to 1; unused if {@code every} is set
    */
-  SnapshotPolicy(long every, IntSupplier parts, LongSupplier addedValueBytes) {
+  SnapshotPolicy(
+      long every, IntSupplier parts, LongSupplier addedValueBytes, DoubleSupplier random) {
     this.every = every;
     this.parts = parts;
     this.addedValueBytes = addedValueBytes;
+    this.random = random;
+    drawFactor();
+  }
+
+  private void drawFactor() {
+    factor = every > 0 ? 1 : 1 + JITTER * (2 * random.getAsDouble() - 1);
   }
 
   static long longestInterval(long snapshotBytes) {
@@ -84,6 +101,7 @@ final class SnapshotPolicy {
   void diskHas(long freeBytes) {
     if (every == 0 && freeBytes < SMALL_DISK_BYTES) {
       every = SMALL_DISK_WRITES;
+      drawFactor();
     }
   }
 
@@ -97,6 +115,7 @@ final class SnapshotPolicy {
   }
 
   void snapshotStarted() {
+    drawFactor();
     entriesSince = 0;
     writesSince = 0;
     logBytesSince = 0;
@@ -112,8 +131,8 @@ final class SnapshotPolicy {
     boolean isEnough =
         every > 0
             ? writesSince >= every
-            : logBytesSince + ENTRY_BYTES * entriesSince
-                >= Math.max(PART_BYTES_MIN, SHORT_LOG_BYTES / parts.getAsInt());
+            : (double) (logBytesSince + ENTRY_BYTES * entriesSince)
+                >= factor * (double) Math.max(PART_BYTES_MIN, SHORT_LOG_BYTES / parts.getAsInt());
     return isEnough && (isWorthwhile() || valueBytesSince >= worthwhileValueBytes());
   }
 
@@ -149,6 +168,7 @@ final class SnapshotPolicy {
   private boolean isWorthwhile() {
     long history = historyBytes;
     long least = history == 0 && every > 0 ? 0 : Math.min(newestBytes, SHORT_LOG_BYTES);
-    return otherBytesSince() >= Math.max(least, (newestBytes - history) / LOG_SHARE + history);
+    return (double) otherBytesSince()
+        >= factor * (double) Math.max(least, (newestBytes - history) / LOG_SHARE + history);
   }
 }

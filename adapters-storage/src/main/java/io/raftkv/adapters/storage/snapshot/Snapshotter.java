@@ -85,7 +85,8 @@ public final class Snapshotter {
         new SnapshotPolicy(
             every,
             () -> groups.getAsInt() * (snapshots.values().keepsHistory() ? 1 : 2),
-            () -> snapshots.values().addedBytes());
+            () -> snapshots.values().addedBytes(),
+            Math::random);
     this.observer = observer;
     this.state = state;
     this.executor = executor;

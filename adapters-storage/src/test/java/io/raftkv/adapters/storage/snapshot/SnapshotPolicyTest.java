@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Iterator;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -12,7 +14,8 @@ final class SnapshotPolicyTest {
   private static final long MIB = 1 << 20;
 
   private long valueBytes;
-  private final SnapshotPolicy policy = new SnapshotPolicy(10_000, () -> 1, () -> valueBytes);
+  private final SnapshotPolicy policy =
+      new SnapshotPolicy(10_000, () -> 1, () -> valueBytes, () -> 0);
 
   private void write(int large, int small) {
     for (int i = 0; i < large; i++) {
@@ -62,7 +65,7 @@ final class SnapshotPolicyTest {
       int snapshotMib,
       int entryBytes,
       int expected) {
-    SnapshotPolicy tested = new SnapshotPolicy(every, () -> parts, () -> 0);
+    SnapshotPolicy tested = new SnapshotPolicy(every, () -> parts, () -> 0, () -> 0.5);
     tested.diskHas(diskMib * MIB);
     tested.newestHas(snapshotMib * MIB, 0);
     for (int round = 0; round < 2; round++) {
@@ -72,6 +75,23 @@ final class SnapshotPolicyTest {
         entries++;
       }
       assertEquals(expected, entries, name);
+      tested.snapshotStarted();
+    }
+  }
+
+  /** The limit is 64 MiB without a snapshot, and a quarter of a large one. */
+  @ParameterizedTest
+  @CsvSource({"0, 52, 77, 64", "400, 80, 120, 100"})
+  void eachIntervalHasItsOwnLength(int snapshotMib, int first, int second, int third) {
+    Iterator<Double> numbers = List.of(0.0, 1.0, 0.5, 0.5).iterator();
+    SnapshotPolicy tested = new SnapshotPolicy(0, () -> 1, () -> 0, numbers::next);
+    tested.newestHas(snapshotMib * MIB, 0);
+    for (int expected : List.of(first, second, third)) {
+      int mebibytes = 0;
+      for (; !tested.isDue(); mebibytes++) {
+        tested.applied(0, 1, MIB);
+      }
+      assertEquals(expected, mebibytes);
       tested.snapshotStarted();
     }
   }
