@@ -56,6 +56,11 @@ final class G1Sizer {
   private static final int TRIM_PERCENT = 30;
   private static final int TRIM_INTERVAL_MILLIS = 2_000;
 
+  /** The quiet ticks after which G1's periodic markings become rare, since they free nothing. */
+  private static final int RESTING_TICKS = 90;
+
+  private static final int RESTING_FACTOR = 20;
+
   private final long markingPercent;
   private long pausesBefore;
 
@@ -104,9 +109,7 @@ final class G1Sizer {
     return () -> {
       long pauses = markers.stream().mapToLong(GarbageCollectorMXBean::getCollectionCount).sum();
       int percent = sizer.freePercent(old.getUsage().getUsed(), runtime.totalMemory(), pauses);
-      jvm.setVMOption(
-          IDLE_INTERVAL,
-          Long.toString(sizer.isTrimming() ? Math.min(interval, TRIM_INTERVAL_MILLIS) : interval));
+      jvm.setVMOption(IDLE_INTERVAL, Long.toString(sizer.idleMillis(interval)));
       jvm.setVMOption(MOST_FREE, "100"); // the JVM refuses a least ratio above this one
       jvm.setVMOption(LEAST_FREE, Integer.toString(percent));
       if (sizer.mayShrink()) {
@@ -169,6 +172,14 @@ final class G1Sizer {
   /** Returns whether G1 should mark soon, to give back the memory of a burst. */
   boolean isTrimming() {
     return isTrimming;
+  }
+
+  /** Returns the time without a collection after which G1 should mark, given the usual one. */
+  long idleMillis(long usual) {
+    if (isTrimming) {
+      return Math.min(usual, TRIM_INTERVAL_MILLIS);
+    }
+    return quietTicks >= RESTING_TICKS ? RESTING_FACTOR * usual : usual;
   }
 
   private void planTrimming(long usedBytes, long heapBytes, long markingPauses) {

@@ -50,6 +50,18 @@ final class G1SizerTest {
   }
 
   @Test
+  void periodicMarkingsAreRareWhileTheOldGenerationHardlyGrows() {
+    run(100, 140, 200);
+    run(60, 140, 0);
+    assertEquals(30_000, sizer.idleMillis(30_000));
+    run(60, 140, 0);
+    assertEquals(600_000, sizer.idleMillis(30_000));
+    assertEquals(0, sizer.idleMillis(0), "a user has switched them off");
+    run(2, 140, 10);
+    assertEquals(30_000, sizer.idleMillis(30_000));
+  }
+
+  @Test
   void aBurstGetsRoomAndGivesItBack() {
     run(100, 120, 200);
     assertTrue(markings <= 40, markings + " markings");
