@@ -384,6 +384,10 @@ final class FairQueue {
     return overdue;
   }
 
+  synchronized long limit() {
+    return limit.now();
+  }
+
   /** Takes no lock, so another queue may ask. */
   long waitingBytes() {
     return waitingBytes;

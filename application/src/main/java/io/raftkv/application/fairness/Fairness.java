@@ -167,6 +167,11 @@ public final class Fairness {
     return queue(of).waitingBytes();
   }
 
+  /** Returns the cost of the requests that may now be under way at once, in bytes. */
+  public long limit(WorkClass of) {
+    return queue(of).limit();
+  }
+
   /** Returns how many requests have found the queue full, or have waited in vain. */
   public long refused(WorkClass of) {
     return queue(of).refused();

@@ -6,18 +6,30 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.application.fairness.Fairness;
 import io.raftkv.application.fairness.WorkClass;
 import java.util.Locale;
+import java.util.function.BooleanSupplier;
 
 /** The metrics of the queues in which clients take turns. */
 public final class AdmissionMeters {
   private AdmissionMeters() {}
 
-  /** Registers the metrics. */
-  public static void bind(MeterRegistry registry, Fairness fairness) {
+  /**
+   * Registers the metrics.
+   *
+   * @param isBusy whether the node is short of CPU time
+   */
+  public static void bind(MeterRegistry registry, Fairness fairness, BooleanSupplier isBusy) {
+    Gauge.builder("raftkv_cpu_shortage", () -> isBusy.getAsBoolean() ? 1 : 0)
+        .description("1 while the node is short of CPU time, and lets batches wait longer")
+        .register(registry);
     for (WorkClass of : WorkClass.values()) {
       String name = of.name().toLowerCase(Locale.ROOT);
       Gauge.builder(
               "raftkv_admission_waiting_bytes", fairness, all -> (double) all.waitingBytes(of))
           .description("the memory of the requests that wait for their turn")
+          .tag("class", name)
+          .register(registry);
+      Gauge.builder("raftkv_admission_limit_bytes", fairness, all -> (double) all.limit(of))
+          .description("the cost of the requests that may be under way at once")
           .tag("class", name)
           .register(registry);
       FunctionCounter.builder("raftkv_admission_refused", fairness, all -> (double) all.refused(of))

@@ -70,7 +70,7 @@ interface EdgeModule {
             factory::isBusy,
             groups.environment().scheduler(),
             account);
-    AdmissionMeters.bind(registry, fairness);
+    AdmissionMeters.bind(registry, fairness, factory::isBusy);
     return fairness;
   }
 }

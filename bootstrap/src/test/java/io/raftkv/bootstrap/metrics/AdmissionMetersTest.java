@@ -46,7 +46,7 @@ final class AdmissionMetersTest {
             () -> true,
             stopped);
     MeterRegistry registry = new SimpleMeterRegistry();
-    AdmissionMeters.bind(registry, fairness);
+    AdmissionMeters.bind(registry, fairness, () -> true);
     Caller caller = new Caller.Unchecked(Origin.of("host", true, "id"));
     var put =
         new Command.Put(
@@ -58,6 +58,10 @@ final class AdmissionMetersTest {
 
     assertTrue(
         registry.get("raftkv_admission_waiting_bytes").tag("class", "write").gauge().value() > 0);
+    assertEquals(1, registry.get("raftkv_cpu_shortage").gauge().value());
+    assertEquals(
+        100_000,
+        registry.get("raftkv_admission_limit_bytes").tag("class", "write").gauge().value());
     double refused =
         registry.get("raftkv_admission_refused").tag("class", "write").functionCounter().count();
     assertTrue(refused > 0);

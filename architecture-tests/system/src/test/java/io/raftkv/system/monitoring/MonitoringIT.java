@@ -57,6 +57,7 @@ final class MonitoringIT {
           // These need an overload; AdmissionMetersTest has one.
           "raftkv_admission_refused_total",
           "raftkv_admission_waiting_bytes",
+          "raftkv_cpu_shortage",
           // These need values on disk; ValuesOnDiskIT and ValueFilesTest have some.
           "raftkv_value_files_bytes",
           "raftkv_value_reads_total",
