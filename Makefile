@@ -3,7 +3,7 @@ MVN ?= $(if $(shell command -v mvn),mvn,./mvnw) -B -ntp
 REPORT ?= target/benchmarks.md
 DOCS ?=
 # The parts of bench-goals to run.
-SECTIONS ?= machine kubernetes control-plane one-key check-perf shards-goals restart
+SECTIONS ?= machine kubernetes everyday control-plane one-key check-perf shards-goals restart
 VERSION = $(shell sed -n 's|.*<version>\(.*\)</version>.*|\1|p' pom.xml | head -1)
 DIST = bootstrap/target/dist/raftkv-$(VERSION)
 
@@ -109,7 +109,7 @@ bench: dist         ## measure one server for ten minutes; each benchmark writes
 	DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
 bench-quick: dist   ## the same, but short, only to see that the benchmarks work
 	DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)
-bench-goals: dist   ## measure the goals beside etcd in 27 minutes; DOCS=docs/benchmarks.md also updates the manual
+bench-goals: dist   ## measure the goals beside etcd in an hour; DOCS=docs/benchmarks.md also updates the manual
 	SECTIONS="$(SECTIONS)" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
 bench-goals-quick: dist  ## the same in ten minutes, only to see that the benchmark works
 	SECTIONS="$(SECTIONS)" DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)
@@ -118,21 +118,23 @@ bench-cluster: dist ## compare three nodes with three of etcd for a quarter of a
 bench-cluster-quick: dist  ## the same in two minutes, only to see that the benchmark works
 	SECTIONS="machine cluster" DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)
 bench-grpc: dist    ## compare gRPC and watches with etcd for a quarter of an hour
-	SECTIONS="machine grpc watchers" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
+	SECTIONS="machine grpc control-plane" CASES="fanout delay" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
 bench-grpc-quick: dist  ## the same in two minutes, only to see that the benchmark works
-	SECTIONS="machine grpc watchers" DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)
-bench-etcd: dist    ## compare with etcd by etcd's own benchmark program, for ten minutes
-	SECTIONS="machine etcd" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
+	SECTIONS="machine grpc control-plane" CASES="fanout delay" DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)
+bench-etcd: dist    ## compare with etcd through etcd's API, for twenty minutes
+	SECTIONS="machine control-plane" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
 bench-etcd-quick: dist  ## the same in two minutes, only to see that the benchmark works
-	SECTIONS="machine etcd" DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)
-bench-shards: dist  ## measure shards on three to seven nodes for five minutes
-	SECTIONS="machine shards-growth shards-costs" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
+	SECTIONS="machine control-plane" DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)
+bench-shards: dist  ## measure shards on three and six nodes for ten minutes
+	SECTIONS="machine shards-goals shards-nodes" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
 bench-shards-quick: dist  ## the same, but short, only to see that the benchmark works
-	SECTIONS="machine shards-growth shards-costs" DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)
+	SECTIONS="machine shards-goals shards-nodes" DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)
 bench-sick-nodes: dist  ## compare what one sick node does to RaftKV and to etcd, for 25 minutes, as root: ROWS=pattern
 	bootstrap/benchmarks/sick-nodes/run.py $(DIST) "$$ROWS"
-bench-encryption: dist  ## compare puts with and without encryption for 15 minutes
-	SECTIONS="machine encryption" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
+bench-encryption: dist  ## compare updates and gets with and without encryption for six minutes
+	mkdir -p target && head -c 32 /dev/urandom | base64 >target/benchmark-key
+	SECTIONS="machine control-plane" CASES="update get" DOCS=$(DOCS) \
+	  VARIANT="RAFTKV_ENCRYPTION__KEY=file:$(CURDIR)/target/benchmark-key" bootstrap/benchmarks/run.sh full $(REPORT)
 test-coverage:      ## run the tests of verify with coverage reports in each module's target/site/jacoco
 	$(MVN) -Pcoverage verify
 dist:               ## build the distribution, a folder and a tar.gz, in bootstrap/target/dist

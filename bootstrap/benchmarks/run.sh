@@ -6,14 +6,15 @@
 #              BENCH_DIR  the folder for data during the run, on a real disk and not on a file system in memory
 #              PORT     the first of the ports on which the servers listen; by default any free ones
 #              SECTIONS   the parts to run; by default all of one node: machine jmh one-node;
-#                         "machine cluster" for three nodes, "machine grpc watchers" for gRPC,
-#                         "machine etcd" for etcd's own benchmark program,
-#                         "machine shards-growth shards-costs shards-nodes" for shards, "bare-grpc" for gRPC alone,
-#                         "machine kubernetes control-plane one-key check-perf shards-goals restart" for the goals,
+#                         "machine cluster" for HTTP on three nodes, "machine grpc" for gRPC,
+#                         "machine shards-nodes" for shards on six nodes, "bare-grpc" for gRPC alone,
+#                         "machine kubernetes everyday control-plane one-key check-perf shards-goals restart" for the
+#                         goals,
 #                         "machine history history-watch history-cpu" for the history, "overload" for fairness
 #              KEYS, FIRST, SECOND  the history's keys, and its two numbers of updates
 #              BASELINE, ROUNDS     the distribution with which history-cpu compares, and its rounds
-#              CASES, SIDES         the cases of overload, and its stores: raftkv, etcd; by default all
+#              CASES, SIDES         the cases of overload or control-plane; the stores of overload: raftkv, etcd
+#              VARIANT    NAME=value: everyday and control-plane compare RaftKV with this variable and without it
 #              LOAD       the program in control-plane, if it is built already
 #              DOCS       a document in which the report replaces the text between two marks
 # A section or row that fails is marked in the report. The others still run, and the exit status is 1.
@@ -36,6 +37,7 @@ fail() {
 }
 case $effort in full | quick) ;; *) fail "the effort is full or quick, not $effort" ;; esac
 case ${KEYS:-}${FIRST:-}${SECOND:-}${ROUNDS:-} in *[!0-9]*) fail "KEYS, FIRST, SECOND and ROUNDS take only digits" ;; esac
+case ${VARIANT:-a=} in [!=]*=*) ;; *) fail "VARIANT is NAME=value, such as KVSTORE_OPTS=-Xmx1g" ;; esac
 [ -d "$dist/bin" ] || fail "there is no distribution in $dist: run make dist first"
 [ -d "$lib" ] || fail "the benchmarks are not built: run make dist first"
 [ ! -f "$dist/lib/raftkv.aot" ] || KVSTORE_OPTS=-XX:AOTMode=on "$dist/bin/kvstore" --version >/dev/null 2>&1 ||
@@ -46,11 +48,12 @@ for name in $sections; do
     history-cpu) [ -x "${BASELINE:-}/bin/kvstore" ] || fail "history-cpu needs another distribution in BASELINE" ;;
     machine | history | history-watch | bare-grpc) ;;
     overload) [ "${SIDES:-}" = raftkv ] || programs="$programs etcd" ;;
+    everyday | control-plane) [ -n "${VARIANT:-}" ] || programs="$programs etcd" ;;
     *) programs="etcd wrk" ;;
   esac
 done
 case " $sections " in *" check-perf "*) programs="$programs etcdctl" ;; esac
-case " $sections " in *" one-"* | *" cluster "* | *" grpc "* | *" etcd "* | *" encryption "*) programs="$programs h2load" ;; esac
+case " $sections " in *" one-"* | *" cluster "* | *" grpc "*) programs="$programs h2load" ;; esac
 for program in $programs; do
   command -v "$program" >/dev/null || fail "$program is not in the PATH; see docs/benchmarks.md"
 done
@@ -60,16 +63,12 @@ if [ -n "$programs" ]; then
     fail "$(command -v etcd) is built without optimisation; build one as in docs/benchmarks.md"
   [[ $(etcd --version) = *$'Version: 3.7.4\n'* ]] || echo "run.sh: the goals are for etcd 3.7.4, not for this etcd" >&2
 fi
-case " $sections " in *" etcd "*)
-  command -v benchmark >/dev/null ||
-    fail "benchmark is not installed; in etcd's sources: go build -o /usr/local/bin/benchmark ./tools/benchmark" ;;
-esac
 case " $sections " in *" kubernetes "*)
   for program in kube-apiserver kube-controller-manager openssl; do
     command -v "$program" >/dev/null || fail "$program is not in the PATH; see docs/benchmarks.md"
   done ;;
 esac
-case " $sections " in *" control-plane "* | *" bare-grpc "* | *" restart "* | *" overload "* | *" watchers "* | *" history"*)
+case " $sections " in *" control-plane "* | *" bare-grpc "* | *" restart "* | *" overload "* | *" everyday "* | *" history"*)
   [ -n "${LOAD:-}" ] || go build -C bootstrap/benchmarks/control-plane -o "$load" . ||
     fail "cannot build the load of a control plane; install the Go that its go.mod names" ;;
 esac
@@ -109,6 +108,7 @@ section() {
     overload)
       measure overload -XX:TieredStopAtLevel=1 -Draftkv.bench.cases="${CASES:-}" -Draftkv.bench.sides="${SIDES:-}"
       ;;
+    everyday | control-plane) measure "$1" -Draftkv.bench.cases="${CASES:-}" -Draftkv.bench.variant="${VARIANT:-}" ;;
     history*)
       measure "$1" -XX:TieredStopAtLevel=1 -Draftkv.bench.keys="${KEYS:-}" -Draftkv.bench.first="${FIRST:-}" \
         -Draftkv.bench.second="${SECOND:-}" -Draftkv.bench.baseline="${BASELINE:-}" -Draftkv.bench.rounds="${ROUNDS:-}"

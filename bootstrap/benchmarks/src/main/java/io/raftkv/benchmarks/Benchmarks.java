@@ -1,21 +1,17 @@
 package io.raftkv.benchmarks;
 
-import io.raftkv.benchmarks.cluster.EncryptionCost;
-import io.raftkv.benchmarks.cluster.EtcdToolComparison;
 import io.raftkv.benchmarks.cluster.Launcher;
 import io.raftkv.benchmarks.cluster.OneKey;
 import io.raftkv.benchmarks.cluster.OneKeyGoals;
 import io.raftkv.benchmarks.cluster.Servers;
-import io.raftkv.benchmarks.cluster.ShardCosts;
 import io.raftkv.benchmarks.cluster.ShardGoals;
-import io.raftkv.benchmarks.cluster.ShardGrowth;
 import io.raftkv.benchmarks.controlplane.CheckPerf;
 import io.raftkv.benchmarks.controlplane.ControlPlaneComparison;
+import io.raftkv.benchmarks.controlplane.EverydayLoad;
 import io.raftkv.benchmarks.controlplane.HistoryGoals;
 import io.raftkv.benchmarks.controlplane.KubernetesComparison;
 import io.raftkv.benchmarks.controlplane.LargeRestart;
 import io.raftkv.benchmarks.controlplane.OverloadGoals;
-import io.raftkv.benchmarks.controlplane.WatcherCost;
 import io.raftkv.benchmarks.micro.Microbenchmarks;
 import io.raftkv.benchmarks.report.Effort;
 import io.raftkv.benchmarks.report.Machine;
@@ -47,14 +43,10 @@ public final class Benchmarks {
           case "jmh" -> Microbenchmarks.section(effort);
           case "one-node" -> OneKey.overGrpc(1, effort);
           case "grpc" -> OneKey.overGrpc(Servers.NODES, effort);
-          case "etcd" -> EtcdToolComparison.section(effort);
-          case "encryption" -> EncryptionCost.section(effort);
-          case "watchers" -> WatcherCost.section(effort);
           case "cluster" -> OneKey.overHttp(effort);
-          case "shards-growth" -> ShardGrowth.section(effort);
-          case "shards-costs" -> ShardCosts.section(effort);
           case "kubernetes" -> KubernetesComparison.section(effort);
           case "control-plane" -> ControlPlaneComparison.section(effort);
+          case "everyday" -> EverydayLoad.section(effort);
           case "one-key" -> OneKeyGoals.section(effort);
           case "shards-goals" -> ShardGoals.section(effort);
           case "shards-nodes" -> ShardGoals.sixNodes(effort);

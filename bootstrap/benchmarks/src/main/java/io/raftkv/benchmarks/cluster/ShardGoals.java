@@ -28,6 +28,8 @@ public final class ShardGoals {
       table.row("… requests/s", many.perSecond(), none.perSecond());
       table.row("… commands per entry", many.commandsPerEntry(), none.commandsPerEntry());
       many.cost().addTo(table, none.cost());
+      table.row(
+          "get, CPU µs", steps.getLast().gets().cpuMicros(), steps.getFirst().gets().cpuMicros());
     }
     List<Idle> idle = table.attempt("idle shards", List.of(), () -> ManyShards.measure(effort));
     if (!idle.isEmpty()) {

@@ -3,8 +3,6 @@ package io.raftkv.benchmarks.cluster;
 import io.raftkv.benchmarks.cluster.ShardedServers.Load;
 import io.raftkv.benchmarks.cluster.ShardedServers.Result;
 import io.raftkv.benchmarks.report.Effort;
-import io.raftkv.benchmarks.report.Figure;
-import io.raftkv.benchmarks.report.Table;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,48 +12,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** The cost of the same keys and the same load as nodes and shards are added. */
-public final class ShardGrowth {
+final class ShardGrowth {
   private static final int SLICES = 12;
   private static final int CONNECTIONS_OF_SLICE = 16;
   private static final int ROUNDS = 3;
   private static final int BALANCE_ROUNDS_MAX = 30;
 
-  /** The measurements with one number of shards. The sizes are those of one node. */
-  record Step(int shards, Result puts, Result gets, long keyBytes, long residentBytes) {}
+  /** The measurements with one number of shards. */
+  record Step(int shards, Result puts, Result gets) {}
 
   private ShardGrowth() {}
-
-  /** Measures, and returns the section of the report. */
-  public static String section(Effort effort) throws IOException, InterruptedException {
-    Table table =
-        new Table(
-            "nodes",
-            "shards",
-            "puts/s",
-            "CPU a put, µs",
-            "commands per entry",
-            "gets/s",
-            "CPU a get, µs",
-            "keys of a node, MB",
-            "memory of a node, MB");
-    for (int nodes : effort.choose(List.of(3, 5, 7), List.of(5))) {
-      try (ShardedServers cluster = new ShardedServers(nodes)) {
-        for (Step step : grow(cluster, effort)) {
-          table.row(
-              Figure.of(nodes),
-              Figure.of(step.shards()),
-              Figure.of(step.puts().perSecond()),
-              Figure.of(step.puts().cpuMicros()),
-              Figure.of(step.puts().commandsPerEntry()),
-              Figure.of(step.gets().perSecond()),
-              Figure.of(step.gets().cpuMicros()),
-              Figure.megabytes(step.keyBytes()),
-              Figure.megabytes(step.residentBytes()));
-        }
-      }
-    }
-    return "### As nodes and shards are added\n\n" + table.markdown();
-  }
 
   /** Starts the cluster, and measures it with 0, 6 and 12 shards. */
   static List<Step> grow(ShardedServers cluster, Effort effort)
@@ -114,7 +80,6 @@ public final class ShardGrowth {
     var _ = cluster.run("PUT", loads, effort.choose(3, 1));
     Result puts = cluster.run("PUT", loads, effort.choose(4, 2));
     Result gets = cluster.run("GET", loads, effort.choose(2, 1));
-    return new Step(
-        shards, puts, gets, cluster.mean("kvstore_storage_memory_bytes"), cluster.residentBytes());
+    return new Step(shards, puts, gets);
   }
 }

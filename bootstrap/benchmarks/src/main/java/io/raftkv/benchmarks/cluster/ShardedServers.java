@@ -36,13 +36,11 @@ final class ShardedServers implements AutoCloseable {
   /** Requests to one node, for the keys of these slices. */
   record Load(int node, List<Integer> slices, int connections) {}
 
-  /** The result of loads that ran at the same time. The latencies are those of the first load. */
+  /** The result of loads that ran at the same time. */
   record Result(
       double perSecond,
       double cpuMicros,
       double busiestNodeMicros,
-      double p50Micros,
-      double p99Micros,
       double commandsPerEntry,
       RequestCost cost) {}
 
@@ -148,16 +146,6 @@ final class ShardedServers implements AutoCloseable {
     return Integer.parseInt(field(slice, "\"leader_id\":\"n(\\d+)")) - 1;
   }
 
-  /** Returns a node that does not lead the slice's shard, with a replica of it or without one. */
-  int otherNode(int slice, boolean withReplica) throws IOException, InterruptedException {
-    String nodes = field(slice, "\"nodes\":\\[(.*?)]");
-    int leader = leaderOf(slice);
-    return IntStream.range(0, servers.count())
-        .filter(node -> node != leader && nodes.contains(servers.nameOf(node)) == withReplica)
-        .findFirst()
-        .orElseThrow();
-  }
-
   /** Runs the loads at the same time. Fails if a request fails, since failures would look fast. */
   Result run(String kind, List<Load> loads, int seconds) throws IOException, InterruptedException {
     Shared countedBefore = counters();
@@ -187,8 +175,6 @@ final class ShardedServers implements AutoCloseable {
         all.stream().mapToDouble(one -> one.requests() / one.seconds()).sum(),
         micros.getSum(),
         micros.getMax(),
-        all.getFirst().p50Micros(),
-        all.getFirst().p99Micros(),
         kind.equals("GET") ? Double.NaN : counted.commandsPerEntry(),
         counted.perRequest(requests));
   }
@@ -221,16 +207,6 @@ final class ShardedServers implements AutoCloseable {
     return (double) servers.cpu().minus(before).toNanos()
         / (System.nanoTime() - began)
         / servers.count();
-  }
-
-  /** Returns the mean resident memory of the nodes. */
-  long residentBytes() throws IOException {
-    return servers.residentBytes() / servers.count();
-  }
-
-  /** Returns the mean of a metric over the nodes. */
-  long mean(String metric) throws IOException, InterruptedException {
-    return servers.mean(metric);
   }
 
   long threads() throws IOException {

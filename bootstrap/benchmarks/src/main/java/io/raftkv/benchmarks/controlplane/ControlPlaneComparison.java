@@ -1,33 +1,36 @@
 package io.raftkv.benchmarks.controlplane;
 
-import io.raftkv.benchmarks.cluster.EtcdServers;
-import io.raftkv.benchmarks.cluster.RaftServers;
 import io.raftkv.benchmarks.cluster.Servers;
 import io.raftkv.benchmarks.report.Effort;
 import io.raftkv.benchmarks.report.Figure;
 import io.raftkv.benchmarks.report.Goal;
 import io.raftkv.benchmarks.report.GoalTable;
+import io.raftkv.benchmarks.report.Rounds;
 import io.raftkv.benchmarks.report.Table;
-import io.raftkv.benchmarks.store.WorkFolder;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 
-/** Compares three nodes of each store under the loads of a control plane, one after the other. */
+/** Compares three nodes of each store under the loads of a control plane, in alternating rounds. */
 public final class ControlPlaneComparison {
+  private static final int ROUNDS = 3;
+
   /** The loads, in the order in which they run. */
   private enum Load {
     FILL("fill", 0, true),
     WARM_UP("update", 60, true),
     UPDATE("update", 10, true),
-    PACED("paced", 15, true),
+    PACED("paced", 100, true),
     GET("get", 8, false),
     FANOUT("fanout", 8, true),
-    RENEW("renew", 8, false),
+    DELAY("delay", 4, true),
+    RENEW("renew", 4, false),
     LIST("list", 4, false),
     COUNT("count", 4, false);
 
@@ -44,8 +47,6 @@ public final class ControlPlaneComparison {
 
   /** The mean memory and classes of a store's nodes, and the highest peak of any node. */
   private record Size(double megabytes, double peakMegabytes, double classes) {
-    static final Size MISSING = new Size(Double.NaN, Double.NaN, Double.NaN);
-
     static Size of(Servers servers) throws IOException, InterruptedException {
       return new Size(
           servers.residentBytes() / 1e6 / Servers.NODES,
@@ -54,68 +55,105 @@ public final class ControlPlaneComparison {
     }
   }
 
-  /** The results of one store. */
-  private record Run(Map<Load, LoadResult> results, Size empty, Size loaded) {
-    static final Run MISSING = new Run(Map.of(), Size.MISSING, Size.MISSING);
+  /** The results of one store, round by round. */
+  private static final class Results {
+    private final Map<Load, List<LoadResult>> loads = new EnumMap<>(Load.class);
+    private final List<Size> empty = new ArrayList<>();
+    private final List<Size> loaded = new ArrayList<>();
 
-    LoadResult of(Load load) {
-      return results.getOrDefault(load, LoadResult.MISSING);
+    List<LoadResult> of(Load load) {
+      return loads.computeIfAbsent(load, _ -> new ArrayList<>());
+    }
+
+    long failed(Load load) {
+      return of(load).stream().mapToLong(LoadResult::failed).sum();
+    }
+
+    String median(Load load, ToDoubleFunction<LoadResult> figure) {
+      return Figure.of(Rounds.of(of(load), figure).median());
     }
   }
 
-  private final Run ours;
-  private final Run theirs;
-  private final GoalTable goals;
+  private final Results ours = new Results();
+  private final Results theirs = new Results();
+  private final GoalTable goals = Side.newTable();
+  private final Effort effort;
 
-  private ControlPlaneComparison(Run ours, Run theirs, GoalTable goals) {
-    this.ours = ours;
-    this.theirs = theirs;
-    this.goals = goals;
+  private ControlPlaneComparison(Effort effort) {
+    this.effort = effort;
   }
 
-  /** Runs the benchmark and returns its section of the report. */
+  /**
+   * Runs the benchmark and returns its section of the report. The system property {@code
+   * raftkv.bench.cases} may name the loads to run after the warm-up.
+   */
   public static String section(Effort effort) throws IOException, InterruptedException {
-    try (WorkFolder work = WorkFolder.create("control-plane")) {
-      Path folder = work.path().toAbsolutePath();
-      GoalTable goals = new GoalTable();
-      Servers raftKv = RaftServers.withEtcdApi(folder.resolve("raftkv"), Servers.NODES);
-      Run ours = goals.attempt("RaftKV", Run.MISSING, () -> run(raftKv, goals, effort));
-      Servers etcd = new EtcdServers(folder.resolve("etcd"), Servers.NODES);
-      Run theirs = goals.attempt("etcd", Run.MISSING, () -> run(etcd, goals, effort));
-      ControlPlaneComparison comparison = new ControlPlaneComparison(ours, theirs, goals);
-      return "### The loads of a control plane\n\n"
-          + comparison.summary()
-          + "\n"
-          + comparison.details();
+    ControlPlaneComparison comparison = new ControlPlaneComparison(effort);
+    comparison.run();
+    return "### The loads of a control plane\n\n"
+        + comparison.summary()
+        + "\n"
+        + comparison.details();
+  }
+
+  /** Each round of the fill needs new clusters. The last ones get the other loads. */
+  private void run() throws IOException, InterruptedException {
+    List<Load> loads = chosenLoads();
+    for (int round = effort.choose(ROUNDS, 1); round > 0; round--) {
+      try (Side baseline = Side.baseline("control-plane", null);
+          Side own = Side.ours("control-plane", null)) {
+        // The baseline comes first, because the compilers of new nodes would work during its turn.
+        fill(baseline, theirs);
+        fill(own, ours);
+        for (Load load : round == 1 ? loads : List.<Load>of()) {
+          inTurns(load, own, baseline, load == loads.getLast());
+        }
+      }
     }
   }
 
-  private static Run run(Servers servers, GoalTable goals, Effort effort)
-      throws IOException, InterruptedException {
-    Map<Load, LoadResult> results = new EnumMap<>(Load.class);
-    try (servers) {
-      servers.startCold();
-      Size empty = Size.of(servers);
-
-      for (Load load : Load.values()) {
-        int seconds = effort.choose(load.seconds, 1);
-        LoadResult result =
-            goals.attempt(
-                label(load),
-                LoadResult.MISSING,
-                () -> LoadResult.measure(servers, load.argument, keys(effort), seconds));
-        results.put(load, result);
-        Files.writeString(servers.folder().resolve(label(load) + ".log"), result.json());
-        // The pause keeps the work that a load leaves behind out of the next load's figures.
-        Thread.sleep(effort.choose(1_500, 100));
-      }
-      Run run =
-          new Run(results, empty, goals.attempt("memory", Size.MISSING, () -> Size.of(servers)));
-      servers.kill();
-      return run;
-    } finally {
-      WorkFolder.keepLogs(servers.folder(), "control-plane-" + servers.folder().getFileName());
+  private static List<Load> chosenLoads() {
+    List<Load> all = List.copyOf(EnumSet.range(Load.WARM_UP, Load.COUNT));
+    List<String> names = List.of(System.getProperty("raftkv.bench.cases", "").strip().split(" +"));
+    if (names.getFirst().isEmpty()) {
+      return all;
     }
+    if (!all.stream().map(ControlPlaneComparison::label).toList().containsAll(names)) {
+      throw new IllegalArgumentException("CASES names an unknown load: " + names);
+    }
+    return all.stream()
+        .filter(load -> load == Load.WARM_UP || names.contains(label(load)))
+        .toList();
+  }
+
+  private void fill(Side side, Results results) throws IOException, InterruptedException {
+    side.start();
+    results.empty.add(Size.of(side.servers()));
+    measure(Load.FILL, side, results, false);
+  }
+
+  private void inTurns(Load load, Side own, Side baseline, boolean notesSize)
+      throws InterruptedException {
+    for (int round = load == Load.WARM_UP ? 1 : effort.choose(ROUNDS, 1); round > 0; round--) {
+      measure(load, own, ours, notesSize);
+      measure(load, baseline, theirs, notesSize);
+    }
+  }
+
+  private void measure(Load load, Side side, Results results, boolean notesSize)
+      throws InterruptedException {
+    GoalTable.Measurement<LoadResult> round =
+        () -> {
+          LoadResult result =
+              side.measure(load.argument, keys(effort), effort.choose(load.seconds, 1));
+          // The pause keeps the work that a load leaves behind out of the next load's figures.
+          Thread.sleep(effort.choose(1_500, 100));
+          if (notesSize) {
+            results.loaded.add(Size.of(side.servers()));
+          }
+          return result;
+        };
+    results.of(load).add(goals.attempt(label(load), LoadResult.MISSING, round));
   }
 
   private static int keys(Effort effort) {
@@ -127,66 +165,57 @@ public final class ControlPlaneComparison {
   }
 
   private String summary() {
-    Goal half = Goal.ratioAtMost(0.5);
-    row(
-        "fill from a cold start, s",
-        Load.FILL,
-        result -> result.field("seconds"),
-        Goal.ratioAtMost(2));
+    row("fill from a cold start, s", Load.FILL, field("seconds"), Goal.ratioAtMost(2));
     row("update with a watch, CPU µs", Load.UPDATE, LoadResult::cpuMicros, Goal.ratioAtMost(0.45));
-    rate(Load.UPDATE);
-    goals.row("… commands per entry", ours.of(Load.UPDATE).usage().commandsPerEntry());
-    ours.of(Load.UPDATE).cost().addTo(goals, theirs.of(Load.UPDATE).cost());
-    row(
-        "1,000 updates a second, P50, ms",
-        Load.PACED,
-        result -> result.field("p50"),
-        Goal.ratioAtMost(0.6));
-    row("… P99.9, ms", Load.PACED, result -> result.field("p999"), half);
-    row("get, CPU µs", Load.GET, LoadResult::cpuMicros, half);
-    ours.of(Load.GET).cost().addTo(goals, theirs.of(Load.GET).cost());
+    row("… requests/s", Load.UPDATE, LoadResult::perSecond, Goal.NONE);
+    costs(Load.UPDATE);
+    row("1,000 updates a second, CPU µs", Load.PACED, LoadResult::cpuMicros, Goal.ratioAtMost(0.7));
+    row("… P50, ms", Load.PACED, field("p50"), Goal.ratioAtMost(0.6));
+    row("… P99.9, ms", Load.PACED, field("p999"), Goal.ratioAtMost(0.7));
+    row("get, CPU µs", Load.GET, LoadResult::cpuMicros, Goal.ratioAtMost(0.5));
+    costs(Load.GET);
     row(
         "an event to 1,000 watches, CPU µs",
         Load.FANOUT,
         LoadResult::cpuMicros,
         Goal.ratioAtMost(0.6));
-    goals.row(
-        "renewal of a lease, CPU µs",
-        ours.of(Load.RENEW).cpuMicros(),
-        theirs.of(Load.RENEW).cpuMicros());
-    rate(Load.RENEW);
+    row("… its delay at 50 writes a second, P99, ms", Load.DELAY, field("p99"), Goal.NONE);
+    row("renewal of a lease, CPU µs", Load.RENEW, LoadResult::cpuMicros, Goal.NONE);
     row("list, pages/s", Load.LIST, LoadResult::perSecond, Goal.ratioAtLeast(15));
     row("count, requests/s", Load.COUNT, LoadResult::perSecond, Goal.ratioAtLeast(95));
-    goals.row(
-        "resident memory of an empty node, MB",
-        ours.empty().megabytes(),
-        theirs.empty().megabytes(),
-        Goal.atMost(180));
-    goals.row(
-        "… after all loads, MB",
-        ours.loaded().megabytes(),
-        theirs.loaded().megabytes(),
-        Goal.atMost(400));
-    goals.row(
-        "… the highest peak of any node, MB",
-        ours.loaded().peakMegabytes(),
-        theirs.loaded().peakMegabytes(),
-        Goal.atMost(512));
-    goals.row("classes loaded by an empty node", ours.empty().classes());
-    goals.row("… after all loads", ours.loaded().classes());
+    size("resident memory of an empty node, MB", one -> one.empty, Size::megabytes, 180);
+    size("… after all loads, MB", one -> one.loaded, Size::megabytes, 400);
+    size("… the highest peak of any node, MB", one -> one.loaded, Size::peakMegabytes, 512);
+    goals.row("classes loaded by an empty node", Rounds.of(ours.empty, Size::classes).median());
     return goals.markdown();
   }
 
-  private void row(String what, Load load, ToDoubleFunction<LoadResult> figure, Goal goal) {
-    goals.row(
-        what,
-        figure.applyAsDouble(ours.of(load)),
-        figure.applyAsDouble(theirs.of(load)),
-        goal.withoutFailures(ours.of(load).failed()));
+  private static ToDoubleFunction<LoadResult> field(String name) {
+    return result -> result.field(name);
   }
 
-  private void rate(Load load) {
-    goals.row("… requests/s", ours.of(load).perSecond(), theirs.of(load).perSecond());
+  private void row(String what, Load load, ToDoubleFunction<LoadResult> figure, Goal goal) {
+    if (!ours.of(load).isEmpty()) {
+      goals.row(
+          what,
+          Rounds.of(ours.of(load), figure),
+          Rounds.of(theirs.of(load), figure),
+          goal.withoutFailures(ours.failed(load)));
+    }
+  }
+
+  private void costs(Load load) {
+    row("… wake-ups each", load, result -> result.cost().wakeUps(), Goal.NONE);
+    row("… KB allocated each", load, result -> result.cost().allocatedKilobytes(), Goal.NONE);
+  }
+
+  private void size(
+      String what, Function<Results, List<Size>> when, ToDoubleFunction<Size> figure, int most) {
+    goals.row(
+        what,
+        Rounds.of(when.apply(ours), figure),
+        Rounds.of(when.apply(theirs), figure),
+        Goal.atMost(most));
   }
 
   private String details() {
@@ -194,26 +223,26 @@ public final class ControlPlaneComparison {
         new Table(
             "load",
             "RaftKV, requests/s",
-            "etcd, requests/s",
+            "baseline, requests/s",
             "RaftKV, CPU µs each",
-            "etcd, CPU µs each",
+            "baseline, CPU µs each",
             "RaftKV, JIT % of CPU",
             "RaftKV, commands per entry",
             "RaftKV, failed",
-            "etcd, failed");
-    for (Load load : Load.values()) {
-      LoadResult a = ours.of(load);
-      LoadResult b = theirs.of(load);
+            "baseline, failed");
+    for (Load load : Stream.of(Load.values()).filter(one -> !ours.of(one).isEmpty()).toList()) {
       table.row(
           label(load),
-          Figure.of(a.perSecond()),
-          Figure.of(b.perSecond()),
-          Figure.of(a.cpuMicros()),
-          Figure.of(b.cpuMicros()),
-          Figure.of(a.usage().compilerPercent()),
-          load.writes ? Figure.of(a.usage().commandsPerEntry()) : Figure.NONE,
-          Figure.of(a.failed()),
-          Figure.of(b.failed()));
+          ours.median(load, LoadResult::perSecond),
+          theirs.median(load, LoadResult::perSecond),
+          ours.median(load, LoadResult::cpuMicros),
+          theirs.median(load, LoadResult::cpuMicros),
+          ours.median(load, result -> result.usage().compilerPercent()),
+          load.writes
+              ? ours.median(load, result -> result.usage().commandsPerEntry())
+              : Figure.NONE,
+          Figure.of(ours.failed(load)),
+          Figure.of(theirs.failed(load)));
     }
     return table.markdown();
   }
@@ -222,8 +251,10 @@ public final class ControlPlaneComparison {
   public static String bareGrpc(Effort effort) throws IOException, InterruptedException {
     Table table = new Table("load", "requests/s", "CPU µs each");
     try (BareGrpcServer server = new BareGrpcServer()) {
-      for (Load load : EnumSet.range(Load.UPDATE, Load.COUNT)) {
-        int seconds = effort.choose(load.seconds, 1);
+      EnumSet<Load> loads = EnumSet.range(Load.UPDATE, Load.COUNT);
+      loads.remove(Load.DELAY); // its events must have the written values
+      for (Load load : loads) {
+        int seconds = effort.choose(Math.min(load.seconds, 15), 1);
         var _ = LoadResult.measure(server, load.argument, keys(effort), seconds); // warms up
         LoadResult bare = LoadResult.measure(server, load.argument, keys(effort), seconds);
         if (bare.failed() > 0) {

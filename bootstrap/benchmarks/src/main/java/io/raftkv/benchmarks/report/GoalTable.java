@@ -44,9 +44,19 @@ public final class GoalTable {
 
   /** Adds a figure that has a goal. */
   public void row(String what, double figure, double baseline, Goal goal) {
+    row(what, cell(figure), cell(baseline), figure, baseline, goal);
+  }
+
+  /** Adds the medians of several rounds, with their ranges. */
+  public void row(String what, Rounds figure, Rounds baseline, Goal goal) {
+    row(what, figure.text(), baseline.text(), figure.median(), baseline.median(), goal);
+  }
+
+  private void row(
+      String what, String shown, String baselineShown, double figure, double baseline, Goal goal) {
     String met =
         goal.equals(Goal.NONE) ? Figure.NONE : Figure.met(goal.condition().test(figure, baseline));
-    table.row(what, cell(figure), cell(baseline), Figure.times(figure, baseline), goal.text(), met);
+    table.row(what, shown, baselineShown, Figure.times(figure, baseline), goal.text(), met);
   }
 
   /** Adds a figure that has no goal. */
