@@ -1,7 +1,10 @@
 package io.raftkv.application.watch;
 
+import io.raftkv.application.api.watch.WatchSignal;
+import io.raftkv.application.fairness.ClientId;
 import io.raftkv.application.watch.ChangeFilter.Position;
 import io.raftkv.application.watch.ChangeFilter.Step;
+import io.raftkv.application.watch.SharedSteps.Cursor;
 import io.raftkv.domain.history.DamagedHistoryException;
 import io.raftkv.domain.history.HistoryReader;
 import io.raftkv.domain.history.HistoryRecord;
@@ -11,7 +14,12 @@ import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.mvcc.KeyChange;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** One read of a watch's next changes from the history. It may wait for the disk. */
@@ -33,52 +41,78 @@ final class BlockScan {
 
   private Position at;
   private long room;
+  private @Nullable SharedSteps result;
 
-  /** Prepares a read that ends with the revision {@code upTo} at the latest. */
-  BlockScan(HistoryReader reader, ChangeFilter filter, Position start, long upTo) {
-    this.reader = reader;
-    this.filter = filter;
-    this.start = start;
-    this.at = start;
-    this.upTo = upTo;
+  /**
+   * What scans have in common if the earliest of them can read for all.
+   *
+   * @param withinRevision their start; null if each begins with a whole revision
+   */
+  private record Filter(
+      List<KeyRange> ranges, Set<KeyChange.Kind> kinds, @Nullable Position withinRevision) {}
+
+  /** A watch's wish for its changes from a start, up to the revision {@code upTo} at most. */
+  record Request(
+      ClientId client, HistoryReader reader, ChangeFilter filter, Position start, long upTo) {}
+
+  private BlockScan(Request request) {
+    reader = request.reader();
+    filter = request.filter();
+    start = request.start();
+    at = start;
+    upTo = request.upTo();
   }
 
-  Position start() {
-    return start;
-  }
-
-  List<KeyRange> ranges() {
+  private List<KeyRange> ranges() {
     return filter.ranges();
-  }
-
-  boolean sharesHistory(BlockScan other) {
-    return reader.history().equals(other.reader.history());
   }
 
   /**
    * Reads for several watches at once, so that each change is decoded and looked up only once.
-   * Returns the steps of each scan. The first scan has none if the history lacks its start. Only
-   * that scan is sure to advance.
+   * Requests with equal filters share their steps. The first request gets no steps if the history
+   * lacks its start. Only that one is sure to advance; another one gets null if it has not.
    *
-   * @param scans scans of one history, in the order of their starts
-   * @param bytes the approximate size of each scan's steps
-   * @param bytesMax the same for all steps together
+   * @param requests requests for one history, in the order of their starts
+   * @param bytes the approximate size of each request's steps
+   * @param bytesMax the same for all distinct steps together
    */
-  static List<List<Step>> read(List<BlockScan> scans, long bytes, long bytesMax) {
+  static List<@Nullable Cursor> read(List<Request> requests, long bytes, long bytesMax) {
+    Map<Filter, BlockScan> earliest = new LinkedHashMap<>();
+    Set<List<KeyRange>> needed = new HashSet<>();
+    List<BlockScan> scans = new ArrayList<>();
+    for (Request one : requests) {
+      Position within = one.start().offset() == 0 ? null : one.start();
+      Filter filter = new Filter(one.filter().ranges(), one.filter().query().kinds(), within);
+      scans.add(earliest.computeIfAbsent(filter, _ -> new BlockScan(one)));
+      if (one.client().equals(requests.getFirst().client())) {
+        needed.add(filter.ranges());
+      }
+    }
+    advance(List.copyOf(earliest.values()), needed, bytes, bytesMax);
+    List<@Nullable Cursor> found = new ArrayList<>();
+    for (int i = 0; i < scans.size(); i++) {
+      Cursor steps = scans.get(i).stepsFrom(requests.get(i).start());
+      found.add(steps == null && i == 0 ? new SharedSteps(List.of()).from(0) : steps);
+    }
+    return found;
+  }
+
+  private static void advance(
+      List<BlockScan> scans, Set<List<KeyRange>> needed, long bytes, long bytesMax) {
     BlockScan first = scans.getFirst();
     scans.forEach(scan -> scan.room = bytes);
     try {
-      new Group(scans, bytesMax).advance();
+      new Group(scans, bytesMax).advance(needed);
     } catch (DamagedHistoryException e) {
-      if (first.at.equals(first.start)
-          && first.isKept()) { // otherwise the watcher first gets what lies before
+      // Otherwise the watcher first gets what lies before.
+      if (first.at.equals(first.start) && first.isKept()) {
         if (scans.size() == 1) {
           throw e;
         }
-        var _ = read(List.of(first), bytes, bytesMax); // perhaps only the others need the block
+        // Perhaps only the others need the block.
+        advance(List.of(first), Set.of(first.ranges()), bytes, bytesMax);
       }
     }
-    return scans.stream().map(scan -> scan.result(scan.equals(first))).toList();
   }
 
   /** The scans of one read, with an index of those that the read has reached. */
@@ -94,17 +128,24 @@ final class BlockScan {
       this.bytesMax = bytesMax;
     }
 
-    void advance() {
-      List<KeyRange> ranges =
-          scans.stream().flatMap(scan -> scan.ranges().stream()).distinct().toList();
+    /** Reads the blocks for these ranges. Scans of others end where a block is skipped. */
+    void advance(Set<List<KeyRange>> needed) {
+      List<KeyRange> ranges = needed.stream().flatMap(List::stream).distinct().toList();
+      Map<Boolean, List<BlockScan>> isNeeded =
+          scans.stream().collect(Collectors.partitioningBy(one -> needed.contains(one.ranges())));
+      List<BlockScan> own = isNeeded.getOrDefault(true, List.of());
       RangeReader records = new RangeReader(scans.getFirst().reader, ranges);
       // A read that ends within a block makes the next one decode that block again.
       for (int i = 0; i < LOOKUPS_MAX && bytes <= bytesMax - bytesMax / 4; i++) {
-        BlockScan first = scans.stream().filter(scan -> !scan.isFull()).findFirst().orElse(null);
-        if (first == null) {
+        if (own.stream().allMatch(BlockScan::isFull)) {
           return;
         }
-        share(records.read(first::isAhead), first);
+        BlockScan first = scans.stream().filter(scan -> !scan.isFull()).findFirst().orElseThrow();
+        List<HistoryRecord> next = records.read(first::isAhead);
+        if (records.hasSkipped()) {
+          isNeeded.getOrDefault(false, List.of()).forEach(other -> other.room = 0);
+        }
+        share(next, first);
       }
     }
 
@@ -169,12 +210,21 @@ final class BlockScan {
     }
   }
 
-  private List<Step> result(boolean isFirst) {
-    if (!isKept() || at.equals(start)) {
-      return isFirst ? List.of() : List.of(new Step(null, start, 0));
+  /** Returns the steps of this scan for a watch that starts with it, or at a later revision. */
+  private @Nullable Cursor stepsFrom(Position from) {
+    if (!isKept() || Position.ORDER.compare(at, from) <= 0) {
+      return null;
     }
-    steps.add(new Step(null, at, 0));
-    return steps;
+    if (result == null) {
+      steps.add(new Step(null, at, 0));
+      result = new SharedSteps(steps);
+    }
+    int first = 0;
+    while (steps.get(first).signal() instanceof WatchSignal.Changed part
+        && part.of().revision() < from.revision()) {
+      first++;
+    }
+    return result.from(first);
   }
 
   private boolean isKept() {

@@ -179,7 +179,8 @@ final class CatchUp {
   }
 
   private void read(Position from, long upTo) {
-    ahead.read(new BlockScan(stateMachine.past().reader(), filter, from, upTo));
+    ahead.read(
+        new BlockScan.Request(watch.client, stateMachine.past().reader(), filter, from, upTo));
   }
 
   private @Nullable Step nextKeys(InitialKeys initial) {

@@ -9,6 +9,7 @@ import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.mvcc.VersionedValue;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,10 @@ record ChangeFilter(WatchQuery query, List<KeyRange> ranges) {
    *
    * @param offset the number of the revision's changes before the place
    */
-  record Position(long revision, int offset) {}
+  record Position(long revision, int offset) {
+    static final Comparator<Position> ORDER =
+        Comparator.comparingLong(Position::revision).thenComparingInt(Position::offset);
+  }
 
   /**
    * A step of a watch that is behind.

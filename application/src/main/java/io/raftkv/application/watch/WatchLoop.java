@@ -41,9 +41,13 @@ final class WatchLoop {
   /** The cost after which watches that are behind let other tasks and clients have the thread. */
   private static final int TURN_COST = 1024 * EVENT_COST;
 
+  /** The cost up to which watches take the results of a read at once, without a further turn. */
+  private static final int READ_COST_MAX = 4 * TURN_COST;
+
   private static final int RESUME_COST = 4 * EVENT_COST;
 
   private final StateMachine stateMachine;
+  private final BiConsumer<Duration, Runnable> timer;
   private final Executor later;
   private final WatchReads reads;
   private final DeliveryBatcher batcher;
@@ -76,6 +80,7 @@ final class WatchLoop {
       WatchObserver observer,
       LongSupplier nanoTime) {
     this.stateMachine = stateMachine;
+    this.timer = timer;
     this.later = task -> timer.accept(Duration.ZERO, task);
     this.batcher = new DeliveryBatcher(timer, watch -> step(watch, this::deliverDue));
     this.reads = reads;
@@ -334,11 +339,19 @@ final class WatchLoop {
   }
 
   private CatchUp sourceOf(Subscription watch) {
-    // A read has waited for its turn already, and its result might not be kept until another one.
     return watch.catchUp(
         () ->
             new CatchUp(
-                stateMachine, watch, reads.new Buffer(watch.client, later, () -> runTurn(watch))));
+                stateMachine, watch, reads.new Buffer(watch.client, timer, () -> takeRead(watch))));
+  }
+
+  /** A read has waited for its turn already, and its result might not be kept until another one. */
+  private void takeRead(Subscription watch) {
+    if (spent < READ_COST_MAX) {
+      runTurn(watch);
+    } else {
+      awaitTurn(watch);
+    }
   }
 
   private void catchUp(Subscription watch) {

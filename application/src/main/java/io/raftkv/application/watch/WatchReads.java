@@ -3,21 +3,27 @@ package io.raftkv.application.watch;
 import io.raftkv.application.fairness.ClientId;
 import io.raftkv.application.fairness.ClientQueue;
 import io.raftkv.application.watch.ChangeFilter.Step;
-import io.raftkv.domain.key.KeyRange;
+import io.raftkv.application.watch.SharedSteps.Cursor;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,20 +42,25 @@ public final class WatchReads {
   private static final long READ_BYTES_MAX = 1 << 20;
   private static final long SHARED_READ_BYTES_MAX = 2 << 20;
 
-  /** The most watches of a connection that one read serves. */
-  private static final int SCANS_MAX = 1024;
+  /** The most watches that one read serves. */
+  private static final int SCANS_MAX = 4096;
 
-  /** The most of those with equal ranges. They fill the read's memory at the same changes. */
-  private static final int EQUAL_SCANS_MAX = 128;
+  /** The time after which a connection reads on, unless a further watch has taken its steps. */
+  private static final Duration TAKING = Duration.ofMillis(100);
+
+  /** The number of such periods after which it reads on in any case. */
+  private static final int TAKING_PERIODS_MAX = 10;
 
   private final Executor disk;
   private final long bytesMax;
   private final ClientQueue<Connection> waiting = new ClientQueue<>();
   private final Map<ClientId, Connection> connections = new HashMap<>();
   private final SequencedSet<Buffer> filled = new LinkedHashSet<>();
+  private final NavigableMap<Place, Buffer> allScans = new TreeMap<>(Place.ORDER);
   private long bytes;
   private int running;
   private long arrivals;
+  private boolean isResuming; // the watches of a shared read, who all ask for the next one
 
   /**
    * The watches of one connection that are behind. They have one read at a time, since a second
@@ -59,30 +70,55 @@ public final class WatchReads {
     private final ClientId client;
     private final SequencedSet<Buffer> queue = new LinkedHashSet<>();
     private final NavigableMap<Place, Buffer> scans = new TreeMap<>(Place.ORDER);
+    private final Set<Buffer> taking = new HashSet<>(); // the steps of the last shared read
+    private long sharedReads;
+    private long reach; // the revisions of the last read
     private int buffers;
     private boolean isBusy; // whether it reads, or waits for its turn
-    private boolean favoursLast;
+    private boolean isTaking;
+    private boolean favoursMany;
 
     Connection(ClientId client) {
       this.client = client;
     }
 
     void askForTurn() {
-      if (!isBusy && !queue.isEmpty()) {
+      if (!isBusy && !isTaking && !queue.isEmpty()) {
         isBusy = true;
         waiting.add(client, this, READ_BYTES_MAX); // even a small result may need many blocks
       }
     }
 
-    /** Gives every other turn to the scan that is farthest behind, so that it joins the others. */
+    /** Serves the watch that has waited longest, and in every other turn many at once. */
     void takeTurn() {
-      favoursLast = !favoursLast;
-      boolean hasStarted =
-          favoursLast && !scans.isEmpty() && scans.firstEntry().getValue().startRead();
-      while (!hasStarted && !queue.isEmpty()) {
+      favoursMany = !favoursMany;
+      boolean hasStarted = favoursMany && !isTaking && !scans.isEmpty() && many().startRead();
+      while (!hasStarted && !isTaking && !queue.isEmpty()) {
         hasStarted = queue.removeFirst().startRead();
       }
       isBusy = hasStarted;
+    }
+
+    /**
+     * Returns the earliest scan whose read would serve a quarter as many as the best one. So those
+     * behind join those ahead, but a few latecomers do not hold up all.
+     */
+    private Buffer many() {
+      long[] starts = scans.keySet().stream().mapToLong(Place::revision).toArray();
+      int[] served = new int[starts.length];
+      int most = 0;
+      for (int from = 0, to = 0; from < starts.length; from++) {
+        while (to < starts.length && starts[to] - starts[from] <= reach) {
+          to++;
+        }
+        served[from] = to - from;
+        most = Math.max(most, served[from]);
+      }
+      int first = 0;
+      while (4 * served[first] < most) {
+        first++;
+      }
+      return scans.values().stream().skip(first).findFirst().orElseThrow();
     }
 
     void endTurn() {
@@ -90,30 +126,48 @@ public final class WatchReads {
       askForTurn();
     }
 
-    /** Returns a waiting scan, and those after it that can share its read. */
-    List<Map.Entry<Place, Buffer>> near(Place own) {
-      Map<List<KeyRange>, Integer> equal = new HashMap<>();
-      List<Map.Entry<Place, Buffer>> near = new ArrayList<>();
-      var later = scans.tailMap(own).entrySet().iterator();
-      for (int i = 0; i < SCANS_MAX && later.hasNext(); i++) {
-        var other = later.next();
-        BlockScan scan = other.getKey().scan();
-        if (own.scan().sharesHistory(scan)
-            && equal.merge(scan.ranges(), 1, Integer::sum) <= EQUAL_SCANS_MAX) {
-          near.add(Map.entry(other.getKey(), other.getValue()));
-        }
+    /** Reads no more until these watches have taken their steps, so that they stay together. */
+    void awaitTaking(List<Buffer> served, BiConsumer<Duration, Runnable> timer) {
+      taking.addAll(served);
+      isTaking = true;
+      long read = ++sharedReads;
+      timer.accept(TAKING, () -> checkTaking(read, served.size(), TAKING_PERIODS_MAX - 1, timer));
+    }
+
+    private void checkTaking(
+        long read, int before, int periods, BiConsumer<Duration, Runnable> timer) {
+      int left = taking.size();
+      if (read == sharedReads && left > 0 && left < before && periods > 0) {
+        timer.accept(TAKING, () -> checkTaking(read, left, periods - 1, timer));
+      } else {
+        endTaking(read);
       }
-      return near;
+    }
+
+    void endTaking(long read) {
+      if (read == sharedReads) {
+        taking.clear();
+        isTaking = false;
+        askForTurn();
+        startReads();
+      }
     }
   }
 
   /** A waiting scan, with the number of its arrival. */
-  private record Place(BlockScan scan, long arrival) {
+  private record Place(BlockScan.Request scan, long arrival) {
     static final Comparator<Place> ORDER =
-        Comparator.<Place>comparingLong(place -> place.scan.start().revision())
+        Comparator.comparingLong(Place::revision)
             .thenComparingInt(place -> place.scan.start().offset())
             .thenComparingLong(Place::arrival);
+
+    long revision() {
+      return scan.start().revision();
+    }
   }
+
+  /** A watch that waits for a scan, and may get it from another one's read. */
+  private record Sharer(Place place, Buffer buffer) {}
 
   public WatchReads(Executor disk) {
     this(disk, BYTES_MAX);
@@ -135,8 +189,19 @@ public final class WatchReads {
         bytesMax / 2 / connections.size() / of.buffers, READ_BYTES_MIN, READ_BYTES_MAX);
   }
 
+  /** Returns the scans after a place that can share its read. */
+  private List<Sharer> sharers(Place own) {
+    var history = own.scan().reader().history();
+    return allScans.tailMap(own, false).entrySet().stream()
+        .limit(SCANS_MAX)
+        .filter(other -> !other.getValue().connection.isTaking)
+        .filter(other -> other.getKey().scan().reader().history().equals(history))
+        .map(other -> new Sharer(other.getKey(), other.getValue()))
+        .toList();
+  }
+
   private void startReads() {
-    while (running < READS_MAX && !waiting.isEmpty()) {
+    while (running < READS_MAX && !waiting.isEmpty() && !isResuming) {
       waiting.next().takeTurn();
     }
   }
@@ -144,13 +209,12 @@ public final class WatchReads {
   /** The steps that were read for one watch. */
   final class Buffer {
     private final Connection connection;
-    private final Executor loop;
+    private final BiConsumer<Duration, Runnable> timer;
     private final Runnable resume;
-    private Deque<Step> steps = new ArrayDeque<>(0);
+    private final Deque<Cursor> results = new ArrayDeque<>(1);
     private @Nullable Throwable failure;
     private @Nullable LongFunction<List<Step>> queuedRead;
     private @Nullable Place queuedScan;
-    private long ownBytes;
     private boolean isWanted; // whether the result of the read under way still counts
     private boolean isReading;
     private boolean hasEnded;
@@ -158,13 +222,13 @@ public final class WatchReads {
     /**
      * Creates an empty buffer.
      *
-     * @param loop runs a task on the thread of the watches, later
+     * @param timer runs a task on the thread of the watches, after a time
      * @param resume runs after each read
      */
-    Buffer(ClientId client, Executor loop, Runnable resume) {
+    Buffer(ClientId client, BiConsumer<Duration, Runnable> timer, Runnable resume) {
       connection = connections.computeIfAbsent(client, Connection::new);
       connection.buffers++;
-      this.loop = loop;
+      this.timer = timer;
       this.resume = resume;
     }
 
@@ -191,10 +255,11 @@ public final class WatchReads {
       return isReading
               || hasEnded
               || connection.isBusy
+              || connection.isTaking
               || !waiting.isEmpty()
-              || ownBytes > share(connection)
+              || results.size() != 1
           ? null
-          : steps.peekLast();
+          : results.getFirst().last();
     }
 
     /** Queues a read, which gets the size that its result should have. */
@@ -205,10 +270,11 @@ public final class WatchReads {
     }
 
     /** Queues a scan. It may also run in the turn of another watch. */
-    void read(BlockScan scan) {
+    void read(BlockScan.Request scan) {
       enqueue();
       queuedScan = new Place(scan, ++arrivals);
       connection.scans.put(queuedScan, this);
+      allScans.put(queuedScan, this);
       startReads();
     }
 
@@ -220,8 +286,11 @@ public final class WatchReads {
 
     /** Drops the waiting read, and returns whether there was one. The place in the queue stays. */
     private boolean withdraw() {
-      boolean waits =
-          queuedRead != null || (queuedScan != null && connection.scans.remove(queuedScan, this));
+      boolean waits = queuedRead != null || queuedScan != null;
+      if (queuedScan != null) {
+        connection.scans.remove(queuedScan);
+        allScans.remove(queuedScan);
+      }
       queuedRead = null;
       queuedScan = null;
       return waits;
@@ -231,46 +300,56 @@ public final class WatchReads {
     private boolean startRead() {
       LongFunction<List<Step>> read = queuedRead;
       Place own = queuedScan;
+      long size = share(connection);
       if (read != null) {
-        start(List.of(this), size -> List.of(read.apply(size)));
+        start(null, List.of(), () -> List.of(new SharedSteps(read.apply(size)).from(0)));
       } else if (own != null) {
-        var near = connection.near(own);
-        List<BlockScan> scans = near.stream().map(one -> one.getKey().scan()).toList();
+        List<Sharer> sharers = sharers(own);
+        List<BlockScan.Request> scans = new ArrayList<>(List.of(own.scan()));
+        sharers.forEach(other -> scans.add(other.place().scan()));
         long together = Math.min(SHARED_READ_BYTES_MAX, bytesMax / 2);
-        start(
-            near.stream().map(Map.Entry::getValue).toList(),
-            size -> BlockScan.read(scans, size, together));
+        start(own, sharers, () -> BlockScan.read(scans, size, together));
       }
       return read != null || own != null;
     }
 
-    private void start(List<Buffer> group, LongFunction<List<List<Step>>> read) {
-      long size = share(connection);
-      for (Buffer one : group) {
-        one.isWanted = one.withdraw();
-      }
+    private void start(
+        @Nullable Place own, List<Sharer> sharers, Supplier<List<@Nullable Cursor>> read) {
+      isWanted = withdraw();
       var _ =
-          CompletableFuture.supplyAsync(() -> read.apply(size), disk)
-              .whenComplete((found, error) -> loop.execute(() -> finish(group, found, error)));
+          CompletableFuture.supplyAsync(read, disk)
+              .whenComplete((found, error) -> later(() -> finish(own, sharers, found, error)));
       running++;
     }
 
+    /** Only this watch gets an error, since the others may not need a damaged block. */
     private void finish(
-        List<Buffer> group, @Nullable List<List<Step>> found, @Nullable Throwable error) {
-      if (group.size() == 1) {
-        connection.endTurn(); // so that it reads ahead while it delivers
+        @Nullable Place own,
+        List<Sharer> sharers,
+        @Nullable List<@Nullable Cursor> found,
+        @Nullable Throwable error) {
+      Cursor steps = found == null ? null : found.getFirst();
+      if (own != null && steps != null && !steps.isEmpty()) {
+        connection.reach = steps.last().next().revision() - own.revision();
       }
-      for (int i = 0; i < group.size(); i++) {
-        Buffer one = group.get(i);
-        one.isReading = false;
-        if (one.isWanted && (found != null || i == 0)) { // the others may not need a damaged block
-          one.failure = error == null ? null : error.getCause();
-          one.add(found == null ? List.of() : found.get(i));
+      isReading = false;
+      if (isWanted) {
+        failure = error == null ? null : error.getCause();
+        add(steps);
+      }
+      List<Buffer> served = new ArrayList<>(List.of(this));
+      for (int i = 0; found != null && i < sharers.size(); i++) {
+        if (sharers.get(i).buffer().takeShared(sharers.get(i).place(), found.get(i + 1))) {
+          served.add(sharers.get(i).buffer());
         }
-        one.resume.run();
       }
-      if (group.size() > 1) {
-        connection.endTurn(); // only now, so that the group stays together
+      keepTogether(served);
+      connection.endTurn(); // so that a lone watch reads ahead while it delivers
+      isResuming = served.size() > 1;
+      try {
+        served.forEach(one -> one.resume.run());
+      } finally {
+        isResuming = false;
       }
       running--;
       startReads();
@@ -279,24 +358,58 @@ public final class WatchReads {
       }
     }
 
-    private void add(List<Step> found) {
-      hasEnded = found.isEmpty();
-      steps.addAll(found);
-      filled.addLast(this);
-      count(found.stream().mapToLong(Step::bytes).sum());
+    /** Returns whether the watch has still waited for this scan, and has got steps. */
+    private boolean takeShared(Place place, @Nullable Cursor steps) {
+      if (steps == null || queuedScan == null || queuedScan.arrival() != place.arrival()) {
+        return false;
+      }
+      var _ = withdraw();
+      isReading = false;
+      add(steps);
+      return true;
     }
 
-    private void count(long more) {
-      ownBytes += more;
-      bytes += more;
-      if (steps.isEmpty()) {
+    private void keepTogether(List<Buffer> served) {
+      Map<Connection, List<Buffer>> byConnection = new LinkedHashMap<>();
+      for (Buffer one : served) {
+        if (!one.results.isEmpty()) {
+          byConnection.computeIfAbsent(one.connection, _ -> new ArrayList<>()).add(one);
+        }
+      }
+      byConnection.forEach(
+          (of, watches) -> {
+            if (watches.size() > 1) {
+              of.awaitTaking(watches, timer);
+            }
+          });
+    }
+
+    private void later(Runnable task) {
+      timer.accept(Duration.ZERO, task);
+    }
+
+    private void add(@Nullable Cursor found) {
+      hasEnded = found == null || found.isEmpty();
+      if (found != null && !hasEnded) {
+        results.add(found);
+        filled.addLast(this);
+        bytes += found.hold();
+      }
+    }
+
+    private void dropFirstResult() {
+      bytes -= results.remove().release();
+      if (results.isEmpty()) {
         filled.remove(this);
-        steps = new ArrayDeque<>(0); // the old one would keep its capacity
+        if (connection.taking.remove(this) && connection.taking.isEmpty()) {
+          long read = connection.sharedReads;
+          later(() -> connection.endTaking(read)); // after this watch has asked for more
+        }
       }
     }
 
     @Nullable Step peek() {
-      return steps.peek();
+      return results.isEmpty() ? null : results.getFirst().first();
     }
 
     void close() {
@@ -309,7 +422,10 @@ public final class WatchReads {
     }
 
     void remove() {
-      count(-steps.remove().bytes());
+      results.getFirst().removeFirst();
+      if (results.getFirst().isEmpty()) {
+        dropFirstResult();
+      }
     }
 
     /**
@@ -317,12 +433,13 @@ public final class WatchReads {
      */
     void clear() {
       isWanted = false;
-      steps.clear();
-      count(-ownBytes);
+      while (!results.isEmpty()) {
+        dropFirstResult();
+      }
       hasEnded = false;
       if (withdraw()) {
         isReading = false;
-        loop.execute(resume);
+        later(resume);
       }
     }
   }

@@ -13,6 +13,7 @@ import io.raftkv.domain.dedup.RequestLimits;
 import io.raftkv.domain.history.HistoryRecord;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.StateMachine;
@@ -65,9 +66,9 @@ final class WatchBlocksTest extends WatchLoopTestCase {
 
   private void finishReads() {
     run();
-    while (!disk.isEmpty()) {
+    while (!disk.isEmpty() || !timers.isEmpty()) {
       assertTrue(disk.size() <= WatchReads.READS_MAX);
-      disk.remove().run();
+      (disk.isEmpty() ? timers : disk).remove().run();
       int before = blocks.reads;
       run();
       assertEquals(before, blocks.reads, "the thread of the watches has read a block");
@@ -140,8 +141,11 @@ final class WatchBlocksTest extends WatchLoopTestCase {
     Map<Recorder, Subscription> stalled = new LinkedHashMap<>();
     for (int i = 0; i < 400; i++) {
       Recorder one = new Recorder();
-      stalled.put(one, begin(query("", 1, false), WatchPermit.full(new ClientId("ann", i)), one));
+      KeyRange own = new KeyRange(null, true, Key.of("z" + i), false); // equal watches would share
+      WatchQuery query = new WatchQuery(own, Set.of(), 1, 0, false, Duration.ofHours(1));
+      stalled.put(one, begin(query, WatchPermit.full(new ClientId("ann", i)), one));
       one.ready = false;
+      finishReads();
     }
     assertEquals(written, watchFrom("", 1).changes());
     assertTrue(reads.bytes() > WatchReads.BYTES_MAX / 2);
@@ -268,6 +272,9 @@ final class WatchBlocksTest extends WatchLoopTestCase {
         expected.put(
             beginAs("ann", isAlone ? i : 0, prefix, skipped + 1L),
             written.stream().skip(skipped).filter(one -> one.contains(prefix)).toList());
+        if (isAlone) {
+          finishReads();
+        }
       }
       finishReads();
     }
@@ -286,6 +293,117 @@ final class WatchBlocksTest extends WatchLoopTestCase {
     }
     finishReads();
     assertTrue(blocks.reads - alone <= alone * 3 / 2, blocks.reads + " reads, alone " + alone);
+  }
+
+  @Test
+  void aFleetOfConnectionsSharesItsReads() {
+    writeAll();
+    var _ = watchFrom("", 1);
+    int alone = blocks.reads;
+    Map<Recorder, String> fleet = new LinkedHashMap<>();
+    for (int port = 0; port < 60; port++) {
+      String prefix = port % 2 == 0 ? "" : "k" + port % 3;
+      fleet.put(beginAs("ann", port, prefix, 1), prefix);
+    }
+    finishReads();
+    fleet.forEach(
+        (one, prefix) ->
+            assertEquals(
+                written.stream().filter(line -> line.contains(prefix)).toList(), one.changes()));
+    assertTrue(blocks.reads - alone < 10 * alone, blocks.reads + " reads, alone " + alone);
+  }
+
+  /** Opens equal watches from the first revision. The first one has a read of its own. */
+  private Map<Recorder, Subscription> beginFleet(int watches) {
+    Map<Recorder, Subscription> fleet = new LinkedHashMap<>();
+    for (int i = 0; i < watches; i++) {
+      Recorder one = new Recorder();
+      fleet.put(one, begin(query("k0", 1, false), one));
+    }
+    return fleet;
+  }
+
+  private void finishOneRead() {
+    disk.remove().run();
+    run();
+  }
+
+  @Test
+  void equalWatchesShareTheMemoryOfAReadUntilTheLastHasTakenIt() {
+    writeAll();
+    Map<Recorder, Subscription> fleet = beginFleet(500);
+    finishOneRead();
+    fleet.keySet().forEach(one -> one.ready = false);
+    finishOneRead();
+    long held = reads.bytes();
+    assertTrue(held > 0 && held < 64 << 10, held + " bytes");
+
+    fleet.values().stream().limit(499).forEach(loop::cancel);
+    assertEquals(held, reads.bytes());
+    fleet.values().forEach(loop::cancel);
+    assertEquals(0, reads.bytes());
+  }
+
+  @Test
+  void equalWatchesThatTakeTheirStepsOneAfterTheOtherStayTogether() {
+    writeAll();
+    Map<Recorder, Subscription> fleet = beginFleet(50);
+    int readsDone = 0;
+    for (; !disk.isEmpty(); readsDone++) {
+      fleet.keySet().forEach(one -> one.ready = false);
+      finishOneRead();
+      fleet.forEach(
+          (one, watch) -> {
+            one.ready = true;
+            loop.ready(watch);
+            run();
+          });
+    }
+    fleet.keySet().forEach(one -> assertEquals(written.subList(0, 1_000), one.changes()));
+    assertTrue(readsDone < 30, readsDone + " reads");
+  }
+
+  @Test
+  void aStalledWatchHoldsUpTheOthersOfItsConnectionOnlyUntilTheyHaveTakenTheirSteps() {
+    writeAll();
+    List<Recorder> fleet = List.copyOf(beginFleet(20).keySet());
+    fleet.getLast().ready = false;
+    int periods = 0;
+    while (!disk.isEmpty() || !timers.isEmpty()) {
+      periods += disk.isEmpty() && fleet.get(1).changes().size() < 1_000 ? 1 : 0;
+      (disk.isEmpty() ? timers : disk).remove().run();
+      run();
+    }
+    assertEquals(written.subList(0, 1_000), fleet.get(1).changes());
+    assertEquals(2, periods, "one in which the others get on, and one in which none does");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void equalWatchesWithRandomStartsAndKindsGetExactlyTheirChanges(int seed) {
+    Random random = new Random(seed);
+    writeAll();
+    deleteAll();
+    writeAll();
+    Map<Recorder, List<String>> expected = new LinkedHashMap<>();
+    for (int i = 0; i < 30; i++) {
+      int skipped = random.nextInt(written.size());
+      String first = written.get(skipped);
+      long start = Long.parseLong(first, 0, first.indexOf(' '), 10);
+      int delivered = first.contains("DELETE") ? skipped - KEYS : 0;
+      Set<KeyChange.Kind> kinds = i % 3 == 0 ? Set.of(KeyChange.Kind.DELETE) : Set.of();
+      Recorder one = new Recorder();
+      begin(new WatchQuery(KeyRange.ALL, kinds, start, delivered, false, Duration.ofHours(1)), one);
+      expected.put(
+          one,
+          written.stream()
+              .skip(skipped)
+              .filter(line -> kinds.isEmpty() || line.contains("DELETE"))
+              .toList());
+    }
+    finishReads();
+    expected.forEach((recorder, changes) -> assertEquals(changes, recorder.changes()));
+    assertEquals(0, reads.bytes());
   }
 
   @ParameterizedTest

@@ -47,7 +47,18 @@ abstract class WatchLoopTestCase {
             machine,
             (delay, task) -> (delay.isZero() ? turns : timers).add(task),
             reads,
-            observer,
+            new WatchObserver() { // a mock would record each of many events
+              @Override
+              public void delivered(int changes) {}
+
+              @Override
+              public void ended(String why) {}
+
+              @Override
+              public void failed(RuntimeException error) {
+                observer.failed(error);
+              }
+            },
             () -> nanos);
   }
 

@@ -18,6 +18,7 @@ public final class RangeReader {
   private final HistoryReader reader;
   private final List<KeyRange> ranges;
   private final NavigableSet<Long> positions = new TreeSet<>();
+  private boolean hasSkipped;
   private long searchedTo; // the end of the segment that the positions are from
 
   public RangeReader(HistoryReader reader, List<KeyRange> ranges) {
@@ -37,6 +38,11 @@ public final class RangeReader {
     }
   }
 
+  /** Returns whether a read has skipped blocks, which may have other keys. */
+  public boolean hasSkipped() {
+    return hasSkipped;
+  }
+
   private List<HistoryRecord> read(Predicate<Mark> isReached, int pagesMax) {
     HistoryBlock block = reader.history().find(isReached, 0).block();
     if (block == null || !search(block.from().position(), pagesMax)) {
@@ -47,6 +53,7 @@ public final class RangeReader {
     if (target == null || (next != null && next < block.to().position())) {
       return reader.read(isReached);
     }
+    hasSkipped = true;
     Mark to = next == null ? target.to() : target.from();
     Changes none = new Changes(to.revision(), to.index(), 0, to.millis(), List.of());
     return List.of(new HistoryRecord(HistoryRecord.Kind.EVENTS, block.from(), to, none, List.of()));

@@ -11,18 +11,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the events that etcd's Watch service reports. Thousands of watches may report the same
- * changes, one after the other, so they share the messages of the latest revisions. Thread-safe.
+ * changes, one after the other, so they share the messages of the latest changes. Thread-safe.
  */
 final class ChangeEvents {
-  private static final int REVISIONS = 256;
+  private static final int CHANGES = 2048;
 
   private record Made(KeyChange of, Event event) {}
 
   /**
-   * Two slots for each revision: without and with previous values. Weak, since values may be large.
+   * Two slots for each change: without and with previous values. Weak, since values may be large.
    */
   private final AtomicReferenceArray<@Nullable WeakReference<Made>> latest =
-      new AtomicReferenceArray<>(2 * REVISIONS);
+      new AtomicReferenceArray<>(2 * CHANGES);
 
   /**
    * Returns the event for a change.
@@ -32,7 +32,7 @@ final class ChangeEvents {
    */
   @SuppressWarnings("ReferenceEquality") // a change is one object, for all watches
   Event of(KeyChange change, long revision, boolean previous) {
-    int slot = 2 * Math.floorMod(revision, REVISIONS) + (previous ? 1 : 0);
+    int slot = 2 * Math.floorMod(System.identityHashCode(change), CHANGES) + (previous ? 1 : 0);
     WeakReference<Made> kept = latest.get(slot);
     Made known = kept == null ? null : kept.get();
     if (known != null && known.of() == change) {
