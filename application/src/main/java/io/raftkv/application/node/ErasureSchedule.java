@@ -27,8 +27,6 @@ import org.jspecify.annotations.Nullable;
 public final class ErasureSchedule {
   public static final Duration PERIOD = Duration.ofSeconds(1);
 
-  private static final Duration REQUESTS = Duration.ofMillis(100);
-
   private static final Duration RETRY = Duration.ofSeconds(30);
 
   /** The retries for which a request waits for readers of files, such as a snapshot's transfer. */
@@ -70,13 +68,13 @@ public final class ErasureSchedule {
   /**
    * Reads the state of earlier runs, and returns the tasks that erase values and free their room.
    */
-  List<PeriodicTask> tasks(BooleanSupplier isReady) {
+  List<PeriodicTask> tasks(BooleanSupplier isReady, TaskRunner runner) {
     progress.load(clock.instant(), interval.isPositive());
     DiskReclaimer reclaimer = new DiskReclaimer(groups, nanoTime, log);
     boolean hasFiles = groups.get().getFirst().stateMachine().storesValues();
+    // Another thread saves requests, since an erasure may keep its own busy for hours.
+    progress.saveRequestsOn(runner.executor(TaskThread.DATA_DISK));
     return List.of(
-        // Another thread saves requests, since an erasure may keep its own busy for hours.
-        new PeriodicTask(REQUESTS, TaskThread.DATA_DISK, progress::saveRequest),
         new PeriodicTask(PERIOD, TaskThread.ERASURE, hasFiles ? reclaimer::tick : () -> {}),
         new PeriodicTask(
             PERIOD,

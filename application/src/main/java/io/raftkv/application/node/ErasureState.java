@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +23,7 @@ public final class ErasureState {
   private final Storage file;
   private final ServerLog log;
   private final Queue<CompletableFuture<Boolean>> unsaved = new ConcurrentLinkedQueue<>();
+  private volatile Executor saving = _ -> {};
   private volatile Instant last = Instant.EPOCH;
   private volatile Instant lastComplete = Instant.EPOCH;
 
@@ -96,7 +99,22 @@ public final class ErasureState {
   public CompletableFuture<Boolean> request() {
     CompletableFuture<Boolean> saved = new CompletableFuture<>();
     unsaved.add(saved);
+    saveSoon();
     return saved;
+  }
+
+  /** Lets this thread save the waiting requests, and all later ones. */
+  void saveRequestsOn(Executor thread) {
+    saving = thread;
+    saveSoon();
+  }
+
+  private void saveSoon() {
+    try {
+      saving.execute(this::saveRequest);
+    } catch (RejectedExecutionException stopped) {
+      unsaved.forEach(saved -> saved.completeExceptionally(new IOException("the node stops")));
+    }
   }
 
   /** Saves the requests that have come since the last call. Blocks. */

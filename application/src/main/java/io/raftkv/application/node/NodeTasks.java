@@ -58,7 +58,7 @@ public record NodeTasks(
             tasks.add(new PeriodicTask(StandbyFollower.PERIOD, TaskThread.STANDBY, check::run)));
     shards.ifPresent(own -> tasks.addAll(own.tasks(host, runner)));
     // A missing security setting keeps only clients out, so backups and erasures do not ask for it.
-    erasures.ifPresent(own -> tasks.addAll(own.tasks(() -> readiness.notReady() == null)));
+    erasures.ifPresent(own -> tasks.addAll(own.tasks(() -> readiness.notReady() == null, runner)));
     backups.ifPresent(
         own ->
             tasks.add(

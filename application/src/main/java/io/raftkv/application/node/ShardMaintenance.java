@@ -13,6 +13,7 @@ import io.raftkv.application.shard.transfer.RangeTransferWorker;
 import io.raftkv.application.shard.txn.IntentResolver;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -41,13 +42,17 @@ public record ShardMaintenance(
         new RangeTransferWorker(host, SETTLING, text -> log.info(RangeTransferWorker.class, text));
     var members = new ReplicaReconciler(host, leadersEvery, this::changed);
     var balancer = new ShardBalancer(host, options, this::changed);
+    BooleanSupplier noShards = host::hasNoShards;
+    TaskThread ticks = TaskThread.TICKS;
     return List.of(
-        new PeriodicTask(PERIOD, TaskThread.SHARDS, host::reconcile),
-        new PeriodicTask(PERIOD, TaskThread.MOVES, () -> worker.start(runner::startTransfer)),
-        new PeriodicTask(PERIOD, new LeaseCopies(host)::endOrphans),
-        new PeriodicTask(PERIOD, new AuthStatePropagator(host)::reconcileLedGroups),
-        new PeriodicTask(PERIOD, new IntentResolver(host, host::nanoTime)::tick),
-        new PeriodicTask(PERIOD, TaskThread.PLANNING, stats::limitWrites),
+        new PeriodicTask(PERIOD, TaskThread.SHARDS, host::reconcile, noShards),
+        new PeriodicTask(
+            PERIOD, TaskThread.MOVES, () -> worker.start(runner::startTransfer), noShards),
+        new PeriodicTask(PERIOD, ticks, new LeaseCopies(host)::endOrphans, noShards),
+        new PeriodicTask(
+            PERIOD, ticks, new AuthStatePropagator(host)::reconcileLedGroups, noShards),
+        new PeriodicTask(PERIOD, ticks, new IntentResolver(host, host::nanoTime)::tick, noShards),
+        new PeriodicTask(PERIOD, TaskThread.PLANNING, stats::limitWrites, noShards),
         new PeriodicTask(PLANNING, TaskThread.PLANNING, stats::tick),
         new PeriodicTask(PLANNING, TaskThread.PLANNING, members::reconcile),
         new PeriodicTask(PLANNING, TaskThread.PLANNING, balancer::tick));

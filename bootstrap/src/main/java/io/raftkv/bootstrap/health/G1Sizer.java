@@ -56,10 +56,8 @@ final class G1Sizer {
   private static final int TRIM_PERCENT = 30;
   private static final int TRIM_INTERVAL_MILLIS = 2_000;
 
-  /** The quiet ticks after which G1's periodic markings become rare, since they free nothing. */
-  private static final int RESTING_TICKS = 90;
-
-  private static final int RESTING_FACTOR = 20;
+  /** The ticks after which an idle server marks, since clients may have deleted much. */
+  private static final int IDLE_TICKS = 600;
 
   private final long markingPercent;
   private long pausesBefore;
@@ -174,12 +172,15 @@ final class G1Sizer {
     return isTrimming;
   }
 
-  /** Returns the time without a collection after which G1 should mark, given the usual one. */
+  /**
+   * Returns the time without a collection after which G1 should mark; 0 for never.
+   *
+   * @param usual the time that the user has set
+   */
   long idleMillis(long usual) {
-    if (isTrimming) {
-      return Math.min(usual, TRIM_INTERVAL_MILLIS);
-    }
-    return quietTicks >= RESTING_TICKS ? RESTING_FACTOR * usual : usual;
+    return isTrimming || (usual == 0 && ticksSinceMarking >= IDLE_TICKS)
+        ? TRIM_INTERVAL_MILLIS
+        : usual;
   }
 
   private void planTrimming(long usedBytes, long heapBytes, long markingPauses) {

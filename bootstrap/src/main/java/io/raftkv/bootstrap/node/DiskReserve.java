@@ -23,10 +23,14 @@ final class DiskReserve {
   /** The reserve takes at most this fraction of a small disk. */
   private static final int DISK_SHARE = 4;
 
+  /** The room beyond the reserve that no disk fills within a second. */
+  private static final long AMPLE_BYTES = 8L << 30;
+
   private final List<File> folders;
   private final LongSupplier snapshotBytes;
   private final ValueEnvironment values;
   private volatile boolean isLow;
+  private boolean isAmple;
 
   /**
    * Creates the reserve on the disks of these folders.
@@ -43,14 +47,21 @@ final class DiskReserve {
     return isLow;
   }
 
+  /** Returns whether each disk has so much room that a look every second suffices. */
+  boolean isAmple() {
+    return isAmple;
+  }
+
   /** Looks at the free room. Blocks while a disk hangs. */
   void tick() {
     // Two snapshots exist already. A third is written before the oldest goes.
     long wanted = BASE_BYTES + snapshotBytes.getAsLong();
     long shortage = 0;
+    isAmple = true;
     for (File folder : folders) {
       long reserve = Math.min(wanted, folder.getTotalSpace() / DISK_SHARE);
       long free = folder.getUsableSpace();
+      isAmple = isAmple && free - reserve >= AMPLE_BYTES;
       // Writes resume with a little more room, so that they do not stop again at once.
       long resumes = reserve + reserve / 16;
       if (free < (isLow ? resumes : reserve)) {

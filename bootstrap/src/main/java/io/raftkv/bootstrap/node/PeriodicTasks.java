@@ -173,7 +173,9 @@ final class PeriodicTasks {
       ValueScrubber scrubber = values.environment().scrubber();
       every(SCRUB, TaskThread.SCRUB, () -> scrubber.tick(scrubBytes, System.nanoTime()));
     }
-    every(DiskReserve.PERIOD, TaskThread.DATA_DISK, reserve::tick);
+    threads.start(
+        new PeriodicTask(
+            DiskReserve.PERIOD, TaskThread.DATA_DISK, reserve::tick, reserve::isAmple));
   }
 
   private void checkSecurity() {

@@ -66,7 +66,7 @@ final class TaskThreads implements TaskRunner {
           start(task);
         };
     try {
-      long delay = delayNanos(task.period(), System.nanoTime());
+      long delay = delayNanos(task.pause(), System.nanoTime());
       var _ = executor(task.thread()).schedule(once, delay, TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException stopped) {
       LOG.debug("a periodic task ends with its node");

@@ -50,15 +50,13 @@ final class G1SizerTest {
   }
 
   @Test
-  void periodicMarkingsAreRareWhileTheOldGenerationHardlyGrows() {
+  void anIdleServerMarksOnlyAfterTenMinutes() {
     run(100, 140, 200);
-    run(60, 140, 0);
-    assertEquals(30_000, sizer.idleMillis(30_000));
-    run(60, 140, 0);
-    assertEquals(600_000, sizer.idleMillis(30_000));
-    assertEquals(0, sizer.idleMillis(0), "a user has switched them off");
-    run(2, 140, 10);
-    assertEquals(30_000, sizer.idleMillis(30_000));
+    run(500, 140, 0);
+    assertEquals(0, sizer.idleMillis(0));
+    run(200, 140, 0);
+    assertEquals(2_000, sizer.idleMillis(0));
+    assertEquals(30_000, sizer.idleMillis(30_000), "the user's interval");
   }
 
   @Test

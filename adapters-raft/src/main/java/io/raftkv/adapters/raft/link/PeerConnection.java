@@ -581,10 +581,11 @@ public final class PeerConnection implements AutoCloseable {
       }
       probeIfSilent();
       long now = System.nanoTime();
-      open.values().stream()
-          .filter(request -> request.until() != Long.MAX_VALUE && request.until() - now < 0)
-          .toList()
-          .forEach(request -> fail(request, new IOException("timed out")));
+      for (PendingRequest request : open.values()) {
+        if (request.until() != Long.MAX_VALUE && request.until() - now < 0) {
+          fail(request, new IOException("timed out"));
+        }
+      }
     }
 
     private void probeIfSilent() {

@@ -208,7 +208,7 @@ public final class ReplicaHost implements LocalReplicas {
       return; // an older shard map lacks shards whose files are needed
     }
     ShardMap shardMap = map();
-    if (shardMap.all().isEmpty() && shards.isEmpty()) {
+    if (hasNoShards()) {
       return;
     }
     shards.forEach(
@@ -227,6 +227,11 @@ public final class ReplicaHost implements LocalReplicas {
   /** Returns an executor that starts each task at once, on a thread that may block. */
   public Executor parallel() {
     return threads.parallel();
+  }
+
+  /** Returns whether it is known that neither the cluster nor this node has a shard. */
+  public boolean hasNoShards() {
+    return hasResumed && knowsShardMap && map().all().isEmpty() && shards.isEmpty();
   }
 
   private void resume() {

@@ -26,15 +26,15 @@ final class SimulatedTaskThreads implements TaskRunner {
 
   @Override
   public void start(PeriodicTask task) {
+    Runnable once =
+        () -> {
+          task.action().run();
+          start(task);
+        };
     if (task.thread().mayBlock()) {
-      Runnable once =
-          () -> {
-            task.action().run();
-            start(task);
-          };
-      process.runAfter(task.period(), () -> enqueue(task.thread(), once));
+      process.runAfter(task.pause(), () -> enqueue(task.thread(), once));
     } else {
-      process.every(task.period(), task.action());
+      process.every(task::pause, task.action());
     }
   }
 

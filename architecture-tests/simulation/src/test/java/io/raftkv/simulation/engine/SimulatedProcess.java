@@ -13,6 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.Condition;
+import java.util.function.Supplier;
 
 /**
  * One process from its start to its crash, with its clocks and threads.
@@ -125,8 +126,13 @@ public final class SimulatedProcess implements Scheduler {
 
   /** Runs a task again and again. The task must not block. */
   public void every(Duration period, Runnable task) {
+    every(() -> period, task);
+  }
+
+  /** Repeats the task, with a pause that may change. */
+  public void every(Supplier<Duration> period, Runnable task) {
     runAfter(
-        period.plus(threadDelay()),
+        period.get().plus(threadDelay()),
         () -> {
           task.run();
           every(period, task);
