@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  * much as dozens of commands. An idle log gets a batch at once. Batches keep their order and stay
  * whole. Thread-safe.
  *
- * <p>Under load, each node sends its next batch as soon as it has the result of the last. A leader
- * that is short of CPU time waits briefly for those batches. Otherwise they would just miss each
- * next entry.
+ * <p>Under load, callers send their next commands as soon as they have the results of the last. A
+ * leader that is short of CPU time waits briefly for as many commands as it has just served.
+ * Otherwise they would just miss each next entry. A lone caller never waits.
  */
 final class BatchMerger {
-  /** The longest wait for the next batches of the nodes that were just served. */
+  /** The longest wait for as many commands as were just served. */
   static final Duration GATHER_MAX = Duration.ofMillis(5);
 
   private final Log log;
@@ -43,7 +43,7 @@ final class BatchMerger {
   private long completed; // the highest number of an entry that has a result
   private boolean isSending;
   private @Nullable Long timerNanos; // the end of the earliest timer
-  private int expected; // the number of batches for which the next entry waits
+  private int expected; // the number of commands for which the next entry waits
   private long expectedNanos; // until this time
   private boolean isStopped;
 
@@ -115,7 +115,7 @@ final class BatchMerger {
       long now = nanoTime.getAsLong();
       long left = queue.element().dueNanos() - now;
       if (completed == sent) {
-        left = queue.size() < expected ? Math.min(left, expectedNanos - now) : 0;
+        left = waitingCommands < expected ? Math.min(left, expectedNanos - now) : 0;
       }
       boolean isFull = waitingCommands >= limits.commands() || waitingBytes >= limits.bytes();
       if (isFull || isStopped || left <= 0) {
@@ -188,14 +188,11 @@ final class BatchMerger {
     return log.submit(merged, encoder.apply(merged));
   }
 
-  /** A batch of one command is no sign that another follows. */
   private synchronized void expectSuccessors(List<Waiting> served) {
-    expected = queue.size();
-    for (Waiting part : served) {
-      if (part.commands() > 1 && limits.turns().isBusy()) {
-        expected++;
-      }
-    }
+    expected =
+        limits.turns().isBusy()
+            ? waitingCommands + served.stream().mapToInt(Waiting::commands).sum()
+            : 0;
     expectedNanos = nanoTime.getAsLong() + GATHER_MAX.toNanos();
   }
 

@@ -184,7 +184,7 @@ final class BatchMergerTest {
   }
 
   @Test
-  void aBusyLeaderWaitsBrieflyForTheNextBatchesOfThoseThatItHasServed() {
+  void aBusyLeaderWaitsBrieflyForAsManyCommandsAsItHasServed() {
     isBusy = true;
     var _ = submit(2, 1, 1);
     var _ = submit(3, 1, 1);
@@ -199,6 +199,17 @@ final class BatchMergerTest {
     assertEquals(List.of(2, 7), sizes());
     pass(BatchMerger.GATHER_MAX);
     assertEquals(List.of(2, 7, 1), sizes());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void twoWritersOfSingleCommandsShareEntriesOnlyAtABusyLeader(boolean busy) {
+    isBusy = busy;
+    var _ = submit(1, 1, 1);
+    var _ = submit(1, 1, 1);
+    entries.getLast().apply(1);
+    var _ = submit(1, 1, 1);
+    assertEquals(List.of(1, busy ? 2 : 1), sizes());
   }
 
   @Test
