@@ -42,7 +42,7 @@
                 BoringSSL, since TLS is the JDK's, and metrics that nobody reads, since the adapter has its own.
                 Classes of ours replace the named classes of Ratis; docs/adr/0001-ratis.md has the reasons.
               -->
-              <excludes>org/apache/ratis/server/impl/LeaderElection$Executor.class,org/apache/ratis/util/AwaitToRun*,org/apache/ratis/util/JvmPauseMonitor*,org/apache/ratis/util/PureJavaCrc32C*,META-INF/versions/**,META-INF/MANIFEST.MF,META-INF/maven/**,META-INF/services/reactor.*,android/**,org/jspecify/**,google/**,org/apache/ratis/thirdparty/com/codahale/**,*.proto,**/*.dll,META-INF/native/*tcnative*,META-INF/native/*kqueue*,META-INF/native/*macos*</excludes>
+              <excludes>org/apache/ratis/server/impl/LeaderElection$Executor.class,org/apache/ratis/util/AwaitToRun*,org/apache/ratis/util/JvmPauseMonitor*,META-INF/versions/**,META-INF/MANIFEST.MF,META-INF/maven/**,META-INF/services/reactor.*,android/**,org/jspecify/**,google/**,org/apache/ratis/thirdparty/com/codahale/**,*.proto,**/*.dll,META-INF/native/*tcnative*,META-INF/native/*kqueue*,META-INF/native/*macos*</excludes>
             </configuration>
           </execution>
         </executions>

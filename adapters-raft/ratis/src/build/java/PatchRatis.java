@@ -125,9 +125,7 @@ final class PatchRatis {
     redirect(leader, "start", "LeaderStateImpl$EventProcessor.start", events);
     redirect(leader, "stop", "LeaderStateImpl$SenderList.stopAll", events);
     redirect(leader, ".*", "LeaderStateImpl$EventQueue.submit", events);
-    clear(ACC_PRIVATE, leader, "server", "updateCommitEvent", "getMajorityMin", "prepare");
-    clear(ACC_PRIVATE, leader, "checkStaging");
-    clear(ACC_PRIVATE, leader + "$MinMajorityMax", "majority");
+    clear(ACC_PRIVATE, leader, "server", "prepare", "checkStaging");
 
     String appender = "server/leader/LogAppenderDaemon";
     String appenders = attach(appender, "server/leader/AppenderThreads");

@@ -18,7 +18,6 @@ import io.raftkv.domain.hash.StateDigest;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,7 +43,6 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.CodeInjectionForTesting;
@@ -216,28 +214,6 @@ final class ReplicaCostTest extends ReplicaTestCase {
             replica.sendHeartbeats(NEVER); // the appender may be awake, and take one
             return sent.stream().anyMatch(one -> one.thread().equals(caller));
           });
-    }
-  }
-
-  @Test
-  void aLeadersFlushBeforeTheMajoritysWakesNoThread() throws Exception {
-    try (Replica replica = leader(NEVER)) {
-      RaftServer.Division division = divisionOf(replica);
-      RaftLog log = division.getRaftLog();
-      var events = (Collection<?>) field(field(roleOf(replica, "leaderState"), "hooks"), "waiting");
-      peerResponds = false;
-      Runnable flush =
-          () -> {
-            var _ = write(replica);
-            await(() -> log.getFlushIndex() == log.getNextIndex() - 1);
-          };
-      flush.run();
-      await(events::isEmpty);
-      synchronized (division) { // an event would wait for this lock
-        flush.run();
-        flush.run(); // the log has reported the flush before this one
-        assertEquals(0, events.size());
-      }
     }
   }
 

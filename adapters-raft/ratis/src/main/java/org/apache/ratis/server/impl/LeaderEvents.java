@@ -8,7 +8,6 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.impl.LeaderStateImpl.StateUpdateEvent;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LogAppender;
-import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.Timestamp;
 
 /**
@@ -42,23 +41,9 @@ final class LeaderEvents {
   static void submit(Object unusedQueue, StateUpdateEvent event, LeaderStateImpl leader) {
     LeaderEvents events = leader.hooks;
     events.lastEvent = Timestamp.currentTime();
-    if ((event != leader.updateCommitEvent || events.mayCommit()) && events.waiting.add(event)) {
+    if (events.waiting.add(event)) {
       GroupThreads.execute(() -> events.handle(event));
     }
-  }
-
-  /**
-   * Returns false if the leader's flush has come before the majority's, whose last response then
-   * commits. Each side stores its index before it reads the other's, so one of them sees both. The
-   * end of a change of members may be flushed before its smaller majority is in force.
-   */
-  private boolean mayCommit() {
-    RaftLog log = leader.server.getRaftLog();
-    return leader.server.getRaftConf().isTransitional()
-        || leader
-            .getMajorityMin(FollowerInfo::getMatchIndex, log::getFlushIndex)
-            .filter(indexes -> indexes.majority > log.getLastCommittedIndex())
-            .isPresent();
   }
 
   private void handle(StateUpdateEvent event) {
