@@ -8,8 +8,8 @@
 #              SECTIONS   the parts to run; by default all of one node: machine jmh one-node;
 #                         "machine cluster" for HTTP on three nodes, "machine grpc" for gRPC,
 #                         "machine shards-nodes" for shards on six nodes, "bare-grpc" for gRPC alone,
-#                         "machine kubernetes everyday control-plane one-key check-perf shards-goals restart" for the
-#                         goals,
+#                         "machine kubernetes everyday control-plane claims jmh one-key check-perf shards-goals
+#                         restart" for the goals,
 #                         "machine history history-watch history-cpu" for the history, "overload" for fairness
 #              KEYS, FIRST, SECOND  the history's keys, and its two numbers of updates
 #              BASELINE, ROUNDS     the distribution with which history-cpu compares, and its rounds
@@ -46,9 +46,9 @@ programs=
 for name in $sections; do
   case $name in
     history-cpu) [ -x "${BASELINE:-}/bin/kvstore" ] || fail "history-cpu needs another distribution in BASELINE" ;;
-    machine | history | history-watch | bare-grpc) ;;
+    machine | jmh | history | history-watch | bare-grpc) ;;
     overload) [ "${SIDES:-}" = raftkv ] || programs="$programs etcd" ;;
-    everyday | control-plane) [ -n "${VARIANT:-}" ] || programs="$programs etcd" ;;
+    everyday | control-plane | claims) [ -n "${VARIANT:-}" ] || programs="$programs etcd" ;;
     *) programs="etcd wrk" ;;
   esac
 done
@@ -68,7 +68,8 @@ case " $sections " in *" kubernetes "*)
     command -v "$program" >/dev/null || fail "$program is not in the PATH; see docs/benchmarks.md"
   done ;;
 esac
-case " $sections " in *" control-plane "* | *" bare-grpc "* | *" restart "* | *" overload "* | *" everyday "* | *" history"*)
+case " $sections " in *" control-plane "* | *" bare-grpc "* | *" restart "* | *" overload "* | *" everyday "* | *" claims "* |\
+  *" history"*)
   [ -n "${LOAD:-}" ] || go build -C bootstrap/benchmarks/control-plane -o "$load" . ||
     fail "cannot build the load of a control plane; install the Go that its go.mod names" ;;
 esac
@@ -108,7 +109,9 @@ section() {
     overload)
       measure overload -XX:TieredStopAtLevel=1 -Draftkv.bench.cases="${CASES:-}" -Draftkv.bench.sides="${SIDES:-}"
       ;;
-    everyday | control-plane) measure "$1" -Draftkv.bench.cases="${CASES:-}" -Draftkv.bench.variant="${VARIANT:-}" ;;
+    everyday | control-plane | claims)
+      measure "$1" -Draftkv.bench.cases="${CASES:-}" -Draftkv.bench.variant="${VARIANT:-}"
+      ;;
     history*)
       measure "$1" -XX:TieredStopAtLevel=1 -Draftkv.bench.keys="${KEYS:-}" -Draftkv.bench.first="${FIRST:-}" \
         -Draftkv.bench.second="${SECOND:-}" -Draftkv.bench.baseline="${BASELINE:-}" -Draftkv.bench.rounds="${ROUNDS:-}"

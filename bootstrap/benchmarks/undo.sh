@@ -50,6 +50,8 @@ if [ -n "${UNDO:-}" ]; then
   kvcli delete app/later
 else
   time kvcli revert app/ --to "$moment" --yes | tail -n 4
+  kvcli history app/1
+  kvcli diff app/ --since "$moment"
 fi
 kill -INT $clients
 wait $clients

@@ -6,6 +6,7 @@ import io.raftkv.benchmarks.cluster.OneKeyGoals;
 import io.raftkv.benchmarks.cluster.Servers;
 import io.raftkv.benchmarks.cluster.ShardGoals;
 import io.raftkv.benchmarks.controlplane.CheckPerf;
+import io.raftkv.benchmarks.controlplane.ClaimedRates;
 import io.raftkv.benchmarks.controlplane.ControlPlaneComparison;
 import io.raftkv.benchmarks.controlplane.EverydayLoad;
 import io.raftkv.benchmarks.controlplane.HistoryGoals;
@@ -47,6 +48,7 @@ public final class Benchmarks {
           case "kubernetes" -> KubernetesComparison.section(effort);
           case "control-plane" -> ControlPlaneComparison.section(effort);
           case "everyday" -> EverydayLoad.section(effort);
+          case "claims" -> ClaimedRates.section(effort);
           case "one-key" -> OneKeyGoals.section(effort);
           case "shards-goals" -> ShardGoals.section(effort);
           case "shards-nodes" -> ShardGoals.sixNodes(effort);

@@ -394,6 +394,11 @@ public abstract class Servers implements AutoCloseable {
     return IntStream.range(0, count()).mapToObj(this::etcdUri).toList();
   }
 
+  /** Returns the addresses of etcd's API at the nodes that do not lead. */
+  public List<URI> followerUris() {
+    return etcdUris().stream().filter(uri -> !uri.equals(etcdUri(leader()))).toList();
+  }
+
   /** Returns the address of a node for clients. */
   public URI clientUri(int node) {
     return URI.create(scheme() + "127.0.0.1:" + clientPorts[node]);

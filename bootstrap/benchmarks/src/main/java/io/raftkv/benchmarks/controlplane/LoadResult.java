@@ -6,6 +6,7 @@ import io.raftkv.benchmarks.cluster.Servers;
 import io.raftkv.benchmarks.cluster.Shared;
 import java.io.IOException;
 import java.net.URI;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -35,7 +36,11 @@ record LoadResult(String json, Usage usage) {
   }
 
   static String endpoints(Servers servers) {
-    return servers.etcdUris().stream().map(URI::getAuthority).collect(Collectors.joining(","));
+    return endpoints(servers.etcdUris());
+  }
+
+  static String endpoints(List<URI> nodes) {
+    return nodes.stream().map(URI::getAuthority).collect(Collectors.joining(","));
   }
 
   /** Runs a load at a server in this process. */

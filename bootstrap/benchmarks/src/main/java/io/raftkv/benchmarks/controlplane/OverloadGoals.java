@@ -207,12 +207,12 @@ public final class OverloadGoals {
             of,
             "… … % of the peak",
             one -> 100 * one.perSecond() / one.field("peak"),
-            new Goal("≥ 80", (percent, _) -> percent >= 80));
+            Goal.atLeast(80));
         row(
             of,
             "… … offered, times the peak",
             one -> one.field("offered") / one.field("peak"),
-            new Goal("≥ 9", (times, _) -> times >= 9));
+            Goal.atLeast(9));
       }
       case WATCHES, NARROW_WATCHES -> {
         row(of, "… slowest new watch with an event, ms", "watch_max", Goal.NONE);

@@ -1,15 +1,16 @@
 package io.raftkv.benchmarks.micro;
 
 import io.raftkv.benchmarks.report.Effort;
-import io.raftkv.benchmarks.report.Figure;
+import io.raftkv.benchmarks.report.Rounds;
 import io.raftkv.benchmarks.report.Table;
 import io.raftkv.benchmarks.store.WorkFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Collection;
-import java.util.stream.Collectors;
-import org.openjdk.jmh.infra.BenchmarkParams;
-import org.openjdk.jmh.profile.GCProfiler;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.openjdk.jmh.annotations.Mode;
+import org.openjdk.jmh.results.IterationResult;
 import org.openjdk.jmh.results.Result;
 import org.openjdk.jmh.results.RunResult;
 import org.openjdk.jmh.runner.Runner;
@@ -21,7 +22,6 @@ import org.openjdk.jmh.runner.options.VerboseMode;
 
 /** Runs the JMH benchmarks of this package and formats the results as a section of the report. */
 public final class Microbenchmarks {
-  private static final String ALLOCATED = "gc.alloc.rate.norm";
 
   private Microbenchmarks() {}
 
@@ -32,38 +32,40 @@ public final class Microbenchmarks {
         new OptionsBuilder()
             .include(Microbenchmarks.class.getPackageName() + "\\..*")
             .forks(1)
-            .warmupIterations(effort.choose(3, 1))
-            .warmupTime(TimeValue.milliseconds(effort.choose(1_500, 300)))
-            .measurementIterations(effort.choose(5, 1))
-            .measurementTime(TimeValue.milliseconds(effort.choose(1_500, 500)))
-            .addProfiler(GCProfiler.class)
+            .mode(Mode.Throughput)
+            .mode(Mode.SampleTime)
+            .timeUnit(TimeUnit.SECONDS)
+            .warmupIterations(1)
+            .warmupTime(TimeValue.milliseconds(effort.choose(8_000, 300)))
+            .measurementIterations(effort.choose(3, 1))
+            .measurementTime(TimeValue.milliseconds(effort.choose(2_000, 500)))
             .shouldFailOnError(true)
             .verbosity(VerboseMode.NORMAL)
             .output(WorkFolder.root().resolve("jmh.log").toString());
-    if (effort == Effort.QUICK) {
-      options.param("keys", "100000").param("existing", "10000");
-    }
     Collection<RunResult> results = new Runner(options.build()).run();
-    return section(results);
+    Table rates = new Table("what", "keys/s", "P99 of a call, µs");
+    addRow(rates, "batched writes", results, PutBenchmark.class, PutBenchmark.BATCH);
+    addRow(rates, "cached reads", results, GetBenchmark.class, 1);
+    return "### The original description's rates for one node\n\n" + rates.markdown();
   }
 
-  private static String section(Collection<RunResult> results) {
-    Table rates = new Table("operation", "operations/s", "± (99.9 %)", "allocated, B each");
-    for (RunResult result : results) {
-      Result<?> score = result.getPrimaryResult();
-      Result<?> allocated = result.getSecondaryResults().get(ALLOCATED);
-      String bytes = allocated == null ? Figure.NONE : Figure.of(allocated.getScore());
-      String name = name(result.getParams());
-      rates.row(name, Figure.of(score.getScore()), Figure.of(score.getScoreError()), bytes);
-    }
-    return "### Operations within one process (JMH)\n\n" + rates.markdown();
+  private static void addRow(
+      Table table, String what, Collection<RunResult> results, Class<?> benchmark, int keys) {
+    List<Result<?>> rates = iterations(results, benchmark, Mode.Throughput);
+    List<Result<?>> times = iterations(results, benchmark, Mode.SampleTime);
+    table.row(
+        what,
+        Rounds.of(rates, rate -> keys * rate.getScore()).text(),
+        Rounds.of(times, time -> 1e6 * time.getStatistics().getPercentile(99)).text());
   }
 
-  /** Returns the class, the method and the parameters of a benchmark. */
-  private static String name(BenchmarkParams params) {
-    String method = params.getBenchmark().replace(Microbenchmarks.class.getPackageName() + ".", "");
-    return params.getParamsKeys().stream()
-        .map(key -> key + "=" + params.getParam(key))
-        .collect(Collectors.joining(", ", method + ": ", ""));
+  private static List<Result<?>> iterations(
+      Collection<RunResult> results, Class<?> benchmark, Mode mode) {
+    return results.stream()
+        .filter(run -> run.getParams().getMode() == mode)
+        .filter(run -> run.getParams().getBenchmark().startsWith(benchmark.getName()))
+        .flatMap(run -> run.getAggregatedResult().getIterationResults().stream())
+        .<Result<?>>map(IterationResult::getPrimaryResult)
+        .toList();
   }
 }

@@ -16,6 +16,10 @@ public record Goal(String text, BiPredicate<Double, Double> condition) {
     return new Goal(limit == 0 ? "0" : "≤ " + Figure.of(limit), (figure, _) -> figure <= limit);
   }
 
+  public static Goal atLeast(long limit) {
+    return new Goal("≥ " + Figure.of(limit), (figure, _) -> figure >= limit);
+  }
+
   public static Goal ratioAtMost(double limit) {
     return new Goal("≤ " + Figure.times(limit, 1), (figure, base) -> figure / base <= limit);
   }

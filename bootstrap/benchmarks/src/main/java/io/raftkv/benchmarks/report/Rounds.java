@@ -18,7 +18,7 @@ public record Rounds(List<Double> figures) {
   }
 
   /** Returns the median, with the least and the greatest figure in parentheses. */
-  String text() {
+  public String text() {
     return Double.isNaN(median())
         ? Figure.NONE
         : "%s (%s–%s)"

@@ -1,7 +1,6 @@
 package io.raftkv.benchmarks.store;
 
 import io.raftkv.adapters.storage.cache.CaffeinePointReadCache;
-import io.raftkv.adapters.storage.cache.NoPointReadCache;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.value.GroupValues;
 import io.raftkv.adapters.storage.wal.WalObserver;
@@ -21,7 +20,6 @@ import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.application.port.log.ValueLog;
 import io.raftkv.application.store.ReplicatedStore;
 import io.raftkv.bootstrap.time.SystemScheduler;
-import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
@@ -56,20 +54,17 @@ public final class StandaloneStore implements AutoCloseable {
   /**
    * Opens the store in the folder and recovers its data.
    *
-   * @param sync whether every write is synced before it is acknowledged
-   * @param cached whether the point-read cache is on
    * @throws IllegalStateException if the log refuses to start; the message says why
    */
-  public static StandaloneStore open(Path folder, boolean sync, boolean cached) throws IOException {
+  public static StandaloneStore open(Path folder) throws IOException {
     WriteAheadLog log =
         new WriteAheadLog(
             folder,
             DataKeys.none(),
             GroupValues.off(),
-            new WalOptions(SEGMENT_BYTES, sync, Long.MAX_VALUE, false, 0),
+            new WalOptions(SEGMENT_BYTES, true, Long.MAX_VALUE, false, 0),
             WalObserver.NONE);
-    PointReadCache cache =
-        cached ? new CaffeinePointReadCache(CACHED_KEYS, Duration.ZERO) : new NoPointReadCache();
+    PointReadCache cache = new CaffeinePointReadCache(CACHED_KEYS, Duration.ZERO);
     StateMachine stateMachine = new StateMachine(RETENTION, cache);
     switch (log.start(ReplicatedState.of(stateMachine))) {
       case LogStart.Ready _ -> {}
@@ -113,12 +108,6 @@ public final class StandaloneStore implements AutoCloseable {
       long to = Math.min(keys, from + LOADED_PER_BATCH);
       var _ = applied(store.batch(Dataset.puts(from, to), null).join());
     }
-  }
-
-  /** Puts the {@code key}-th key with the {@code value}-th value of the data set, and waits. */
-  public WriteReply put(long key, long value) {
-    return applied(
-        store.put(Dataset.key(key), Dataset.value(value), null, Precondition.NONE, null).join());
   }
 
   /**
