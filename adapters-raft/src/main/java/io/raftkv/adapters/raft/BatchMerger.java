@@ -2,6 +2,7 @@ package io.raftkv.adapters.raft;
 
 import io.raftkv.adapters.raft.options.BatchLimits;
 import io.raftkv.adapters.raft.replica.Submitted;
+import io.raftkv.application.batching.Adaptation;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import java.nio.ByteBuffer;
@@ -193,6 +194,9 @@ final class BatchMerger {
         limits.turns().isBusy()
             ? waitingCommands + served.stream().mapToInt(Waiting::commands).sum()
             : 0;
+    if (waitingCommands > 0 && expected > 0) {
+      Adaptation.GATHERED_ENTRY.note();
+    }
     expectedNanos = nanoTime.getAsLong() + GATHER_MAX.toNanos();
   }
 

@@ -94,7 +94,9 @@ public final class WriteTurns {
       holders.put(group, nanoTime.getAsLong());
       return true;
     }
-    waiting.putIfAbsent(group, nanoTime.getAsLong());
+    if (waiting.putIfAbsent(group, nanoTime.getAsLong()) == null) {
+      Adaptation.WRITE_TURN.note();
+    }
     setTimer();
     return false;
   }

@@ -1,5 +1,6 @@
 package io.raftkv.application.fairness;
 
+import io.raftkv.application.batching.Adaptation;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -81,6 +82,7 @@ final class Shedding {
 
   /** Counts a tick, and returns whether the excess has ended. */
   boolean endsAtTick() {
+    Adaptation.SHEDDING.note();
     servedBytes -= servedBytes / AVERAGED_TICKS;
     unreadBytes -= unreadBytes / AVERAGED_TICKS; // some never reach this queue
     return ++calmTicks > CALM_TICKS;

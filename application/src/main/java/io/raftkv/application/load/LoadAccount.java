@@ -2,6 +2,7 @@ package io.raftkv.application.load;
 
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.watch.Watches;
+import io.raftkv.application.batching.Adaptation;
 import io.raftkv.domain.key.Key;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
@@ -140,6 +141,7 @@ public final class LoadAccount {
       }
       if (++now.records == EXACT_RECORDS) {
         isSampling = true;
+        Adaptation.SAMPLED_LOAD.note();
       }
     }
   }

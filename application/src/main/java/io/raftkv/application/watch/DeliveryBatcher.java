@@ -1,6 +1,7 @@
 package io.raftkv.application.watch;
 
 import io.raftkv.application.api.watch.WatchSignal;
+import io.raftkv.application.batching.Adaptation;
 import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.mvcc.KeyChange;
 import java.time.Duration;
@@ -99,6 +100,7 @@ final class DeliveryBatcher {
     }
     if (!delayed.isEmpty()) {
       isDelaying = true;
+      Adaptation.DELAYED_EVENTS.note();
       Duration delay = DELAY_PER_WATCH.multipliedBy(delayed.size());
       timer.accept(delay.compareTo(DELAY_MAX) < 0 ? delay : DELAY_MAX, this::endDelay);
     }

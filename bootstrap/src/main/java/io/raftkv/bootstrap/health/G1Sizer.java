@@ -1,6 +1,7 @@
 package io.raftkv.bootstrap.health;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
+import io.raftkv.application.batching.Adaptation;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
@@ -114,6 +115,7 @@ final class G1Sizer {
         jvm.setVMOption(MOST_FREE, Integer.toString(percent));
       }
       if (sizer.isMarkingDue() && marking.tryAcquire()) {
+        Adaptation.HEAP_COLLECTION.note();
         Thread.ofPlatform()
             .daemon()
             .name("raftkv-marking")

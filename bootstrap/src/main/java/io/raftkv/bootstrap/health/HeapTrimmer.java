@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.health;
 
+import io.raftkv.application.batching.Adaptation;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryUsage;
@@ -100,6 +101,7 @@ public final class HeapTrimmer {
     long allowed = unchanged >= IDLE_TICKS ? GARBAGE_MIN : Math.max(GARBAGE_BUSY, 2 * content);
     long known = content == 0 ? used : content; // before the first collection, all may be content
     if (known <= CONTENT_MAX && used - content > allowed) {
+      Adaptation.HEAP_COLLECTION.note();
       heap.collect();
       before = heap.used();
       unchanged = 0;

@@ -3,12 +3,13 @@ package io.raftkv.bootstrap.metrics;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.raftkv.application.batching.Adaptation;
 import io.raftkv.application.fairness.Fairness;
 import io.raftkv.application.fairness.WorkClass;
 import java.util.Locale;
 import java.util.function.BooleanSupplier;
 
-/** The metrics of the queues in which clients take turns. */
+/** The metrics of the queues in which clients take turns, and of the other answers to load. */
 public final class AdmissionMeters {
   private AdmissionMeters() {}
 
@@ -21,6 +22,12 @@ public final class AdmissionMeters {
     Gauge.builder("raftkv_cpu_shortage", () -> isBusy.getAsBoolean() ? 1 : 0)
         .description("1 while the node is short of CPU time, and lets batches wait longer")
         .register(registry);
+    for (Adaptation kind : Adaptation.values()) {
+      FunctionCounter.builder("raftkv_adaptations", kind, one -> (double) one.count())
+          .description("how often the process has adapted to its load")
+          .tag("kind", kind.name().toLowerCase(Locale.ROOT))
+          .register(registry);
+    }
     for (WorkClass of : WorkClass.values()) {
       String name = of.name().toLowerCase(Locale.ROOT);
       Gauge.builder(

@@ -7,6 +7,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
+import io.raftkv.application.batching.Adaptation;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
@@ -65,6 +66,7 @@ final class BatchedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     queue.add(message);
     queuedBytes += ((MessageLite) message).getSerializedSize();
     if (isFirst || (isFull() && !wasFull)) {
+      Adaptation.DELAYED_MESSAGES.note();
       try {
         var _ = loop.schedule(this::drain, isFull() ? 0 : DELAY_NANOS, TimeUnit.NANOSECONDS);
       } catch (RejectedExecutionException stopped) {

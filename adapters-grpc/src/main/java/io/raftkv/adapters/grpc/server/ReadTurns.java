@@ -4,6 +4,7 @@ import io.grpc.netty.shaded.io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.channel.ChannelConfig;
 import io.grpc.netty.shaded.io.netty.channel.RecvByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.util.UncheckedBooleanSupplier;
+import io.raftkv.application.batching.Adaptation;
 import java.util.function.LongSupplier;
 
 /**
@@ -55,7 +56,11 @@ final class ReadTurns implements RecvByteBufAllocator {
     }
 
     private boolean hasTime() {
-      return nanoTime.getAsLong() - began < TURN_NANOS;
+      boolean hasTime = nanoTime.getAsLong() - began < TURN_NANOS;
+      if (!hasTime) {
+        Adaptation.READ_TURN.note();
+      }
+      return hasTime;
     }
   }
 }

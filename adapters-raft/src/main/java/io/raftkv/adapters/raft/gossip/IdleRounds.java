@@ -2,6 +2,7 @@ package io.raftkv.adapters.raft.gossip;
 
 import io.raftkv.adapters.raft.message.PeerStatus;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
+import io.raftkv.application.batching.Adaptation;
 import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,7 @@ final class IdleRounds {
         && info.equals(polled)
         && allAgree(self, info)) {
       reports.skipRound();
+      Adaptation.IDLE_ROUND.note();
       return true;
     }
     polled = info;

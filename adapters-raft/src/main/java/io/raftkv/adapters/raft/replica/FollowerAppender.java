@@ -2,6 +2,7 @@ package io.raftkv.adapters.raft.replica;
 
 import io.raftkv.adapters.raft.log.StoredEntries;
 import io.raftkv.adapters.raft.rpc.PeerChannel;
+import io.raftkv.application.batching.Adaptation;
 import io.raftkv.application.budget.SharedLimit;
 import java.io.IOException;
 import java.time.Duration;
@@ -336,6 +337,9 @@ final class FollowerAppender extends LogAppenderBase {
       areEntriesRare =
           entriesUnderWay == 0
               && System.nanoTime() - confirmedNanos >= TimeUnit.MILLISECONDS.toNanos(COMMIT_MILLIS);
+      if (!areEntriesRare) {
+        Adaptation.DELAYED_COMMIT.note();
+      }
       if (entriesUnderWay++ == 0) {
         unansweredSince = Timestamp.currentTime();
       }

@@ -4,6 +4,7 @@ import io.raftkv.adapters.storage.disk.DiskFile;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.NoSpaceException;
 import io.raftkv.adapters.storage.segment.Segment;
+import io.raftkv.application.batching.Adaptation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
@@ -74,6 +75,7 @@ final class SegmentAllocator {
   private String makeSpare(boolean checkSpace, boolean hasLargeWrites) {
     try {
       if (hasLargeWrites && folder.usableBytes() > 2 * segmentBytes + SPARSE_ROOM_BYTES) {
+        Adaptation.SPARSE_SEGMENT.note();
         Segment.preallocate(folder, SPARE, segmentBytes, true, () -> isAwaited);
       } else {
         make(SPARE, segmentBytes, checkSpace);
