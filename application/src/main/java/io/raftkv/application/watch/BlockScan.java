@@ -128,7 +128,10 @@ final class BlockScan {
       this.bytesMax = bytesMax;
     }
 
-    /** Reads the blocks for these ranges. Scans of others end where a block is skipped. */
+    /**
+     * Reads the blocks for these ranges. Other scans end where a block is skipped, or half of the
+     * memory is used.
+     */
     void advance(Set<List<KeyRange>> needed) {
       List<KeyRange> ranges = needed.stream().flatMap(List::stream).distinct().toList();
       Map<Boolean, List<BlockScan>> isNeeded =
@@ -142,7 +145,7 @@ final class BlockScan {
         }
         BlockScan first = scans.stream().filter(scan -> !scan.isFull()).findFirst().orElseThrow();
         List<HistoryRecord> next = records.read(first::isAhead);
-        if (records.hasSkipped()) {
+        if (records.hasSkipped() || bytes > bytesMax / 2) {
           isNeeded.getOrDefault(false, List.of()).forEach(other -> other.room = 0);
         }
         share(next, first);

@@ -45,11 +45,17 @@ public final class WatchReads {
   /** The most watches that one read serves. */
   private static final int SCANS_MAX = 4096;
 
+  /** The most watches of a connection that shares the reads of others, which would divide more. */
+  private static final int FEW_WATCHES = 16;
+
+  /** The number of a connection's turns of which one is for the watch that has waited longest. */
+  private static final int TURNS_FOR_OLDEST = 4;
+
   /** The time after which a connection reads on, unless a further watch has taken its steps. */
-  private static final Duration TAKING = Duration.ofMillis(100);
+  private static final Duration TAKING = Duration.ofMillis(250);
 
   /** The number of such periods after which it reads on in any case. */
-  private static final int TAKING_PERIODS_MAX = 10;
+  private static final int TAKING_PERIODS_MAX = 8;
 
   private final Executor disk;
   private final long bytesMax;
@@ -70,13 +76,14 @@ public final class WatchReads {
     private final ClientId client;
     private final SequencedSet<Buffer> queue = new LinkedHashSet<>();
     private final NavigableMap<Place, Buffer> scans = new TreeMap<>(Place.ORDER);
-    private final Set<Buffer> taking = new HashSet<>(); // the steps of the last shared read
+    private final Set<Buffer> taking = new HashSet<>(); // those of the last shared read
     private long sharedReads;
-    private long reach; // the revisions of the last read
+    private long readFrom;
+    private long reach = Long.MAX_VALUE; // the revisions of the last read
     private int buffers;
     private boolean isBusy; // whether it reads, or waits for its turn
     private boolean isTaking;
-    private boolean favoursMany;
+    private int turns;
 
     Connection(ClientId client) {
       this.client = client;
@@ -89,10 +96,10 @@ public final class WatchReads {
       }
     }
 
-    /** Serves the watch that has waited longest, and in every other turn many at once. */
+    /** Serves many watches at once, and in some turns the one that has waited longest. */
     void takeTurn() {
-      favoursMany = !favoursMany;
-      boolean hasStarted = favoursMany && !isTaking && !scans.isEmpty() && many().startRead();
+      turns = (turns + 1) % TURNS_FOR_OLDEST;
+      boolean hasStarted = turns > 0 && !isTaking && !scans.isEmpty() && many().startRead();
       while (!hasStarted && !isTaking && !queue.isEmpty()) {
         hasStarted = queue.removeFirst().startRead();
       }
@@ -100,22 +107,23 @@ public final class WatchReads {
     }
 
     /**
-     * Returns the earliest scan whose read would serve a quarter as many as the best one. So those
-     * behind join those ahead, but a few latecomers do not hold up all.
+     * Returns the earliest scan whose read would serve half as many revisions as the best one. So
+     * those behind join those ahead, but a few latecomers do not hold up all.
      */
     private Buffer many() {
       long[] starts = scans.keySet().stream().mapToLong(Place::revision).toArray();
-      int[] served = new int[starts.length];
-      int most = 0;
-      for (int from = 0, to = 0; from < starts.length; from++) {
-        while (to < starts.length && starts[to] - starts[from] <= reach) {
-          to++;
+      double[] served = new double[starts.length];
+      double most = 0;
+      double sum = 0; // of the starts from the one at the index from to that before to
+      for (int from = 0, to = 0; from < starts.length; sum -= starts[from++] - starts[0]) {
+        for (; to < starts.length && starts[to] - starts[from] <= reach; to++) {
+          sum += starts[to] - starts[0];
         }
-        served[from] = to - from;
+        served[from] = (to - from) * ((double) reach + starts[from] - starts[0]) - sum;
         most = Math.max(most, served[from]);
       }
       int first = 0;
-      while (4 * served[first] < most) {
+      while (served[first] < most / 2) {
         first++;
       }
       return scans.values().stream().skip(first).findFirst().orElseThrow();
@@ -126,7 +134,10 @@ public final class WatchReads {
       askForTurn();
     }
 
-    /** Reads no more until these watches have taken their steps, so that they stay together. */
+    /**
+     * Reads no more until these watches have taken their steps and asked for more, so that they
+     * stay together.
+     */
     void awaitTaking(List<Buffer> served, BiConsumer<Duration, Runnable> timer) {
       taking.addAll(served);
       isTaking = true;
@@ -166,9 +177,6 @@ public final class WatchReads {
     }
   }
 
-  /** A watch that waits for a scan, and may get it from another one's read. */
-  private record Sharer(Place place, Buffer buffer) {}
-
   public WatchReads(Executor disk) {
     this(disk, BYTES_MAX);
   }
@@ -189,15 +197,17 @@ public final class WatchReads {
         bytesMax / 2 / connections.size() / of.buffers, READ_BYTES_MIN, READ_BYTES_MAX);
   }
 
-  /** Returns the scans after a place that can share its read. */
-  private List<Sharer> sharers(Place own) {
+  /** Returns the waiting scans from a place on that a connection's read will probably pass. */
+  private Map<Place, Buffer> near(Place own, Connection reader) {
     var history = own.scan().reader().history();
-    return allScans.tailMap(own, false).entrySet().stream()
+    Map<Place, Buffer> near = new TreeMap<>(Place.ORDER);
+    allScans.tailMap(own, true).entrySet().stream()
+        .takeWhile(other -> other.getKey().revision() - own.revision() <= reader.reach)
         .limit(SCANS_MAX)
-        .filter(other -> !other.getValue().connection.isTaking)
+        .filter(other -> other.getValue().mayShareReadOf(reader))
         .filter(other -> other.getKey().scan().reader().history().equals(history))
-        .map(other -> new Sharer(other.getKey(), other.getValue()))
-        .toList();
+        .forEach(other -> near.put(other.getKey(), other.getValue()));
+    return near;
   }
 
   private void startReads() {
@@ -218,6 +228,7 @@ public final class WatchReads {
     private boolean isWanted; // whether the result of the read under way still counts
     private boolean isReading;
     private boolean hasEnded;
+    private boolean wasMissed; // by the last read that it has shared
 
     /**
      * Creates an empty buffer.
@@ -278,8 +289,22 @@ public final class WatchReads {
       startReads();
     }
 
+    /** A watch that was missed waits for its own connection, or it might miss all its turns. */
+    private boolean mayShareReadOf(Connection reader) {
+      return connection.equals(reader)
+          || (connection.buffers <= FEW_WATCHES && !connection.isTaking && !wasMissed);
+    }
+
+    private void noteTaken() {
+      if (connection.taking.remove(this) && connection.taking.isEmpty()) {
+        long read = connection.sharedReads;
+        later(() -> connection.endTaking(read));
+      }
+    }
+
     private void enqueue() {
       isReading = true;
+      noteTaken();
       connection.queue.add(this);
       connection.askForTurn();
     }
@@ -302,52 +327,54 @@ public final class WatchReads {
       Place own = queuedScan;
       long size = share(connection);
       if (read != null) {
-        start(null, List.of(), () -> List.of(new SharedSteps(read.apply(size)).from(0)));
+        start(List.of(this), () -> List.of(new SharedSteps(read.apply(size)).from(0)));
       } else if (own != null) {
-        List<Sharer> sharers = sharers(own);
-        List<BlockScan.Request> scans = new ArrayList<>(List.of(own.scan()));
-        sharers.forEach(other -> scans.add(other.place().scan()));
-        long together = Math.min(SHARED_READ_BYTES_MAX, bytesMax / 2);
-        start(own, sharers, () -> BlockScan.read(scans, size, together));
+        Map<Place, Buffer> near = near(own, connection);
+        List<BlockScan.Request> scans = near.keySet().stream().map(Place::scan).toList();
+        long sharing = near.values().stream().map(one -> one.connection).distinct().count();
+        long shares = bytesMax / 2 * sharing / connections.size();
+        long together = Math.clamp(shares, READ_BYTES_MIN, SHARED_READ_BYTES_MAX);
+        connection.readFrom = own.revision();
+        start(List.copyOf(near.values()), () -> BlockScan.read(scans, size, together));
       }
       return read != null || own != null;
     }
 
-    private void start(
-        @Nullable Place own, List<Sharer> sharers, Supplier<List<@Nullable Cursor>> read) {
-      isWanted = withdraw();
+    private void start(List<Buffer> group, Supplier<List<@Nullable Cursor>> read) {
+      boolean isScan = queuedScan != null;
+      for (Buffer one : group) {
+        one.isWanted = one.withdraw();
+      }
       var _ =
           CompletableFuture.supplyAsync(read, disk)
-              .whenComplete((found, error) -> later(() -> finish(own, sharers, found, error)));
+              .whenComplete((found, error) -> later(() -> finish(group, isScan, found, error)));
       running++;
     }
 
     /** Only this watch gets an error, since the others may not need a damaged block. */
     private void finish(
-        @Nullable Place own,
-        List<Sharer> sharers,
+        List<Buffer> group,
+        boolean isScan,
         @Nullable List<@Nullable Cursor> found,
         @Nullable Throwable error) {
-      Cursor steps = found == null ? null : found.getFirst();
-      if (own != null && steps != null && !steps.isEmpty()) {
-        connection.reach = steps.last().next().revision() - own.revision();
-      }
-      isReading = false;
-      if (isWanted) {
-        failure = error == null ? null : error.getCause();
-        add(steps);
-      }
-      List<Buffer> served = new ArrayList<>(List.of(this));
-      for (int i = 0; found != null && i < sharers.size(); i++) {
-        if (sharers.get(i).buffer().takeShared(sharers.get(i).place(), found.get(i + 1))) {
-          served.add(sharers.get(i).buffer());
+      for (int i = 0; i < group.size(); i++) {
+        Buffer one = group.get(i);
+        Cursor steps = found == null ? null : found.get(i);
+        if (i == 0 && isScan && steps != null && !steps.isEmpty()) {
+          connection.reach = steps.last().next().revision() - connection.readFrom;
+        }
+        one.isReading = false;
+        one.wasMissed = steps == null;
+        if (one.isWanted && (steps != null || i == 0)) {
+          one.failure = error == null ? null : error.getCause();
+          one.add(steps);
         }
       }
-      keepTogether(served);
+      keepTogether(group);
       connection.endTurn(); // so that a lone watch reads ahead while it delivers
-      isResuming = served.size() > 1;
+      isResuming = group.size() > 1;
       try {
-        served.forEach(one -> one.resume.run());
+        group.forEach(one -> one.resume.run());
       } finally {
         isResuming = false;
       }
@@ -356,17 +383,6 @@ public final class WatchReads {
       while (bytes > bytesMax && filled.size() > 1) {
         filled.getFirst().clear();
       }
-    }
-
-    /** Returns whether the watch has still waited for this scan, and has got steps. */
-    private boolean takeShared(Place place, @Nullable Cursor steps) {
-      if (steps == null || queuedScan == null || queuedScan.arrival() != place.arrival()) {
-        return false;
-      }
-      var _ = withdraw();
-      isReading = false;
-      add(steps);
-      return true;
     }
 
     private void keepTogether(List<Buffer> served) {
@@ -401,10 +417,6 @@ public final class WatchReads {
       bytes -= results.remove().release();
       if (results.isEmpty()) {
         filled.remove(this);
-        if (connection.taking.remove(this) && connection.taking.isEmpty()) {
-          long read = connection.sharedReads;
-          later(() -> connection.endTaking(read)); // after this watch has asked for more
-        }
       }
     }
 
@@ -415,6 +427,7 @@ public final class WatchReads {
     void close() {
       var _ = withdraw();
       connection.queue.remove(this);
+      noteTaken();
       clear();
       if (--connection.buffers == 0) {
         connections.remove(connection.client);
