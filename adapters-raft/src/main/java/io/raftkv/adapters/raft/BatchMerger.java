@@ -78,7 +78,7 @@ final class BatchMerger {
 
   /** Appends the batch. The result has the outcomes of only this batch's commands. */
   CompletableFuture<Submitted> submit(CommandBatch batch, ByteBuffer encoded) {
-    long due = nanoTime.getAsLong() + limits.turns().batchWaitNanos(limits.delay());
+    long due = nanoTime.getAsLong() + limits.delay().toNanos();
     Waiting waiting = new Waiting(batch, encoded, due, new CompletableFuture<>());
     synchronized (this) {
       queue.add(waiting);

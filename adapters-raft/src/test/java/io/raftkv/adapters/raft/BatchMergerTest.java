@@ -188,7 +188,6 @@ final class BatchMergerTest {
     isBusy = true;
     var _ = submit(2, 1, 1);
     var _ = submit(3, 1, 1);
-    pass(LIMITS.delay());
     entries.getLast().apply(1);
     assertEquals(List.of(2), sizes());
     var _ = submit(4, 1, 1);

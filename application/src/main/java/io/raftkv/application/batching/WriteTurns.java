@@ -13,9 +13,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Makes a node's batches larger while it is short of CPU time, because an entry costs as much as
- * dozens of commands. A batch then waits longer for the entry before it, and the node's groups take
- * turns. A node that waits for distant peers or a slow disk has CPU time left, and keeps many
- * entries under way. Thread-safe.
+ * dozens of commands. The node's groups then take turns. A node that waits for distant peers or a
+ * slow disk has CPU time left, and keeps many entries under way. Thread-safe.
  */
 public final class WriteTurns {
   /** The longest wait for a turn. */
@@ -29,8 +28,6 @@ public final class WriteTurns {
    * at once.
    */
   static final int WAITING_MAX = 64;
-
-  private static final int BUSY_FACTOR = 10;
 
   private final int turns;
   private final BooleanSupplier isBusy;
@@ -62,17 +59,6 @@ public final class WriteTurns {
   /** Returns turns for which no group ever waits. */
   public static WriteTurns neverBusy() {
     return new WriteTurns(1, () -> false, () -> 0, Runnable::run);
-  }
-
-  /**
-   * Returns how long a batch waits for the entry before it now, given the time for a node that is
-   * not busy.
-   */
-  public long batchWaitNanos(Duration usual) {
-    long nanos = usual.toNanos();
-    return nanos < WAIT_MAX.toNanos() && isBusy.getAsBoolean()
-        ? Math.min(BUSY_FACTOR * nanos, WAIT_MAX.toNanos())
-        : nanos;
   }
 
   /** Returns whether the node is short of CPU time. */

@@ -18,7 +18,7 @@ import java.time.Duration;
  *     once
  * @param deadline the longest time that a caller waits for an outcome
  * @param shared the limit for the unanswered commands of all groups of the node
- * @param turns lets batches wait longer while the node is busy
+ * @param turns lets groups take turns while the node is busy
  */
 public record CommitOptions(
     boolean batchEnabled,

@@ -235,8 +235,7 @@ public final class GroupCommit {
   }
 
   private boolean hasBatchWaited() {
-    return nanoTime.getAsLong() - queue.element().sinceNanos()
-        >= options.turns().batchWaitNanos(options.batchWait());
+    return nanoTime.getAsLong() - queue.element().sinceNanos() >= options.batchWait().toNanos();
   }
 
   private void completed(

@@ -11,8 +11,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 final class WriteTurnsTest {
   private final List<Integer> resumed = new ArrayList<>();
@@ -47,7 +45,6 @@ final class WriteTurnsTest {
   void nothingWaitsLongerWhileCpuTimeIsLeft() {
     isBusy = false;
     assertEquals(12, takers(12));
-    assertEquals(10_000_000, turns.batchWaitNanos(Duration.ofMillis(10)));
     assertTrue(timers.isEmpty());
   }
 
@@ -64,11 +61,5 @@ final class WriteTurnsTest {
     assertEquals(100 - WriteTurns.WAITING_MAX, takers(100));
     pass(WriteTurns.WAIT_MAX);
     assertEquals(WriteTurns.WAITING_MAX, resumed.size());
-  }
-
-  @ParameterizedTest
-  @CsvSource({"0, 0", "1, 10", "50, 100", "500, 500"})
-  void aBusyNodeLetsABatchWaitLonger(long usualMillis, long busyMillis) {
-    assertEquals(busyMillis * 1_000_000, turns.batchWaitNanos(Duration.ofMillis(usualMillis)));
   }
 }

@@ -366,7 +366,6 @@ final class GroupCommitTest {
     GroupCommit commit = commit(log, options);
     var _ = submit(commit, 2);
     var _ = submit(commit(otherLog, options), 5);
-    nanos.addAndGet(2 * defaults.batchWait().toNanos());
     var _ = submit(commit, 2);
 
     log.release();

@@ -20,7 +20,7 @@ public final class AdmissionMeters {
    */
   public static void bind(MeterRegistry registry, Fairness fairness, BooleanSupplier isBusy) {
     Gauge.builder("raftkv_cpu_shortage", () -> isBusy.getAsBoolean() ? 1 : 0)
-        .description("1 while the node is short of CPU time, and lets batches wait longer")
+        .description("1 while the node is short of CPU time, and makes larger batches")
         .register(registry);
     for (Adaptation kind : Adaptation.values()) {
       FunctionCounter.builder("raftkv_adaptations", kind, one -> (double) one.count())

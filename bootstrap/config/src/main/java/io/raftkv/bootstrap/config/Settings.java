@@ -71,8 +71,7 @@ public final class Settings {
           "wal.batch_wait_time",
           SettingType.DURATION,
           "10ms",
-          "how long writes may gather in a batch while the disk is busy; longer on a node that"
-              + " is short of CPU time");
+          "how long writes may gather in a batch while the disk is busy");
 
   public static final Setting<Long> WAL_SEGMENT_SIZE =
       plain(
