@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +45,7 @@ final class BlockScan {
   private @Nullable SharedSteps result;
 
   /**
-   * What scans have in common if the earliest of them can read for all.
+   * The likeness of scans that lets the earliest of them read for all.
    *
    * @param withinRevision their start; null if each begins with a whole revision
    */
@@ -70,13 +71,13 @@ final class BlockScan {
   /**
    * Reads for several watches at once, so that each change is decoded and looked up only once.
    * Requests with equal filters share their steps. The first request gets no steps if the history
-   * lacks its start. Only that one is sure to advance; another one gets null if it has not.
+   * lacks its start. Only that one is sure to advance; another one gets nothing if it has not.
    *
    * @param requests requests for one history, in the order of their starts
    * @param bytes the approximate size of each request's steps
    * @param bytesMax the same for all distinct steps together
    */
-  static List<@Nullable Cursor> read(List<Request> requests, long bytes, long bytesMax) {
+  static List<Optional<Cursor>> read(List<Request> requests, long bytes, long bytesMax) {
     Map<Filter, BlockScan> earliest = new LinkedHashMap<>();
     Set<List<KeyRange>> needed = new HashSet<>();
     List<BlockScan> scans = new ArrayList<>();
@@ -89,10 +90,12 @@ final class BlockScan {
       }
     }
     advance(List.copyOf(earliest.values()), needed, bytes, bytesMax);
-    List<@Nullable Cursor> found = new ArrayList<>();
+    List<Optional<Cursor>> found = new ArrayList<>();
     for (int i = 0; i < scans.size(); i++) {
       Cursor steps = scans.get(i).stepsFrom(requests.get(i).start());
-      found.add(steps == null && i == 0 ? new SharedSteps(List.of()).from(0) : steps);
+      found.add(
+          Optional.ofNullable(
+              steps == null && i == 0 ? new SharedSteps(List.of()).from(0) : steps));
     }
     return found;
   }

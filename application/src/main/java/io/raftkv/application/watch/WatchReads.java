@@ -16,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
@@ -204,7 +205,9 @@ public final class WatchReads {
     allScans.tailMap(own, true).entrySet().stream()
         .takeWhile(other -> other.getKey().revision() - own.revision() <= reader.reach)
         .limit(SCANS_MAX)
-        .filter(other -> other.getValue().mayShareReadOf(reader))
+        .filter(
+            other ->
+                other.getValue().mayShareReadOf(reader, other.getKey().revision() - own.revision()))
         .filter(other -> other.getKey().scan().reader().history().equals(history))
         .forEach(other -> near.put(other.getKey(), other.getValue()));
     return near;
@@ -289,10 +292,15 @@ public final class WatchReads {
       startReads();
     }
 
-    /** A watch that was missed waits for its own connection, or it might miss all its turns. */
-    private boolean mayShareReadOf(Connection reader) {
+    /**
+     * Returns whether a read that begins so many revisions earlier may serve this watch. One that
+     * was missed needs a read that cannot miss it, or it might lose all turns of its connection.
+     */
+    private boolean mayShareReadOf(Connection reader, long distance) {
       return connection.equals(reader)
-          || (connection.buffers <= FEW_WATCHES && !connection.isTaking && !wasMissed);
+          || (connection.buffers <= FEW_WATCHES
+              && !connection.isTaking
+              && distance <= (wasMissed ? 0 : reader.reach / 2));
     }
 
     private void noteTaken() {
@@ -327,7 +335,7 @@ public final class WatchReads {
       Place own = queuedScan;
       long size = share(connection);
       if (read != null) {
-        start(List.of(this), () -> List.of(new SharedSteps(read.apply(size)).from(0)));
+        start(List.of(this), () -> List.of(Optional.of(new SharedSteps(read.apply(size)).from(0))));
       } else if (own != null) {
         Map<Place, Buffer> near = near(own, connection);
         List<BlockScan.Request> scans = near.keySet().stream().map(Place::scan).toList();
@@ -340,7 +348,7 @@ public final class WatchReads {
       return read != null || own != null;
     }
 
-    private void start(List<Buffer> group, Supplier<List<@Nullable Cursor>> read) {
+    private void start(List<Buffer> group, Supplier<List<Optional<Cursor>>> read) {
       boolean isScan = queuedScan != null;
       for (Buffer one : group) {
         one.isWanted = one.withdraw();
@@ -355,11 +363,11 @@ public final class WatchReads {
     private void finish(
         List<Buffer> group,
         boolean isScan,
-        @Nullable List<@Nullable Cursor> found,
+        @Nullable List<Optional<Cursor>> found,
         @Nullable Throwable error) {
       for (int i = 0; i < group.size(); i++) {
         Buffer one = group.get(i);
-        Cursor steps = found == null ? null : found.get(i);
+        Cursor steps = found == null ? null : found.get(i).orElse(null);
         if (i == 0 && isScan && steps != null && !steps.isEmpty()) {
           connection.reach = steps.last().next().revision() - connection.readFrom;
         }

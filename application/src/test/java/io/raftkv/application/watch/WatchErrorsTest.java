@@ -1,8 +1,6 @@
 package io.raftkv.application.watch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.mockito.ArgumentMatchers.any;
-import static org.mockito.Mockito.verify;
 
 import io.raftkv.application.api.watch.WatchSignal;
 import io.raftkv.application.log.ReadGate;
@@ -18,7 +16,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.mockito.ArgumentCaptor;
 
 /** Errors in the callbacks of one watch, and in the loop itself. */
 final class WatchErrorsTest extends WatchLoopTestCase {
@@ -83,9 +80,8 @@ final class WatchErrorsTest extends WatchLoopTestCase {
     assertEquals(all, after.changes());
     assertEquals(new WatchSignal.Failed(), fragile.last());
     assertEquals(2, loop.count());
-    ArgumentCaptor<RuntimeException> error = ArgumentCaptor.captor();
-    verify(observer).failed(error.capture());
-    assertEquals(broken + " is broken", error.getValue().getMessage());
+    assertEquals(1, failures.size());
+    assertEquals(broken + " is broken", failures.getFirst().getMessage());
   }
 
   @ParameterizedTest
@@ -127,7 +123,7 @@ final class WatchErrorsTest extends WatchLoopTestCase {
       assertEquals(new WatchSignal.Opened(0), delivered.poll(10, TimeUnit.SECONDS));
       hub.stop();
     }
-    verify(observer).failed(any());
+    assertEquals(1, failures.size());
   }
 
   private static Recorder watcher(BlockingQueue<WatchSignal> signals) {

@@ -1,7 +1,5 @@
 package io.raftkv.application.watch;
 
-import static org.mockito.Mockito.mock;
-
 import io.raftkv.application.api.watch.WatchQuery;
 import io.raftkv.application.api.watch.WatchSignal;
 import io.raftkv.application.api.watch.Watcher;
@@ -32,7 +30,19 @@ abstract class WatchLoopTestCase {
   final ArrayDeque<Runnable> turns = new ArrayDeque<>();
   final ArrayDeque<Runnable> timers = new ArrayDeque<>();
   long nanos;
-  final WatchObserver observer = mock(WatchObserver.class);
+  final List<RuntimeException> failures = new ArrayList<>();
+  final WatchObserver observer = new WatchObserver() { // a mock would record each of many events
+        @Override
+        public void delivered(int changes) {}
+
+        @Override
+        public void ended(String why) {}
+
+        @Override
+        public void failed(RuntimeException error) {
+          failures.add(error);
+        }
+      };
   final WatchLoop loop;
   long index;
 
@@ -47,18 +57,7 @@ abstract class WatchLoopTestCase {
             machine,
             (delay, task) -> (delay.isZero() ? turns : timers).add(task),
             reads,
-            new WatchObserver() { // a mock would record each of many events
-              @Override
-              public void delivered(int changes) {}
-
-              @Override
-              public void ended(String why) {}
-
-              @Override
-              public void failed(RuntimeException error) {
-                observer.failed(error);
-              }
-            },
+            observer,
             () -> nanos);
   }
 

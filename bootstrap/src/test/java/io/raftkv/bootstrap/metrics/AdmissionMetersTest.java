@@ -1,6 +1,7 @@
 package io.raftkv.bootstrap.metrics;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.micrometer.core.instrument.MeterRegistry;
@@ -8,6 +9,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.Origin;
 import io.raftkv.application.api.kv.KeyValueStore;
+import io.raftkv.application.batching.WriteTurns;
 import io.raftkv.application.fairness.ClientRequest;
 import io.raftkv.application.fairness.Fairness;
 import io.raftkv.application.fairness.FairnessOptions;
@@ -58,6 +60,11 @@ final class AdmissionMetersTest {
 
     assertTrue(
         registry.get("raftkv_admission_waiting_bytes").tag("class", "write").gauge().value() > 0);
+    var waits = registry.get("raftkv_adaptations").tag("kind", "write_turn").functionCounter();
+    double before = waits.count();
+    var turns = new WriteTurns(0, () -> true, stopped);
+    assertFalse(turns.take(() -> {}));
+    assertTrue(waits.count() > before);
     assertEquals(1, registry.get("raftkv_cpu_shortage").gauge().value());
     assertEquals(
         100_000,

@@ -1,6 +1,7 @@
 package io.raftkv.bootstrap.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -105,6 +106,15 @@ final class ErasureScheduleTest {
     file.saveRequest();
     assertTrue(crash.isDone());
     assertErasuresAfter(MINUTE, 1, 1);
+  }
+
+  @Test
+  void requestsAreSavedWithoutPollingOnceTheNodeServes() {
+    CompletableFuture<Boolean> early = file.request();
+    assertFalse(early.isDone());
+    file.saveRequestsOn(Runnable::run);
+    assertTrue(early.resultNow());
+    assertTrue(file.request().resultNow());
   }
 
   @Test

@@ -3,7 +3,10 @@ package io.raftkv.bootstrap.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
+import io.raftkv.application.node.PeriodicTask;
+import io.raftkv.application.node.TaskThread;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
@@ -38,5 +41,14 @@ final class TaskThreadsTest {
     assertEquals(460_000_000, TaskThreads.delayNanos(Duration.ofMillis(500), -60_000_000));
     assertEquals(100_000_000, TaskThreads.delayNanos(Duration.ofMillis(100), 0));
     assertEquals(5_000_000, TaskThreads.delayNanos(Duration.ofMillis(5), 303_000_000));
+  }
+
+  @Test
+  void anIdleTaskPausesForASecond() {
+    AtomicBoolean isIdle = new AtomicBoolean(true);
+    var task = new PeriodicTask(Duration.ofMillis(200), TaskThread.TICKS, () -> {}, isIdle::get);
+    assertEquals(Duration.ofSeconds(1), task.pause());
+    isIdle.set(false);
+    assertEquals(Duration.ofMillis(200), task.pause());
   }
 }
