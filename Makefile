@@ -109,7 +109,7 @@ bench: dist         ## measure one server for ten minutes; each benchmark writes
 	DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
 bench-quick: dist   ## the same, but short, only to see that the benchmarks work
 	DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)
-bench-goals: dist   ## measure the goals beside etcd in an hour; DOCS=docs/benchmarks.md also updates the manual
+bench-goals: dist   ## measure the goals beside etcd in 90 minutes; DOCS=docs/benchmarks.md also updates the manual
 	SECTIONS="$(SECTIONS)" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
 bench-goals-quick: dist  ## the same in ten minutes, only to see that the benchmark works
 	SECTIONS="$(SECTIONS)" DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)

@@ -7,12 +7,13 @@
 #              PORT     the first of the ports on which the servers listen; by default any free ones
 #              SECTIONS   the parts to run; by default all of one node: machine jmh one-node;
 #                         "machine cluster" for HTTP on three nodes, "machine grpc" for gRPC,
-#                         "machine shards-nodes" for shards on six nodes, "bare-grpc" for gRPC alone,
+#                         "machine shards-nodes" for shards on six nodes,
 #                         "machine kubernetes everyday control-plane claims jmh one-key check-perf shards-goals
 #                         restart" for the goals,
 #                         "machine history history-watch history-cpu" for the history, "overload" for fairness
 #              KEYS, FIRST, SECOND  the history's keys, and its two numbers of updates
-#              BASELINE, ROUNDS     the distribution with which history-cpu compares, and its rounds
+#              BASELINE             the distribution with which history-cpu compares
+#              ROUNDS               the rounds of history-cpu, kubernetes and overload
 #              CASES, SIDES         the cases of overload or control-plane; the stores of overload: raftkv, etcd
 #              VARIANT    NAME=value: everyday and control-plane compare RaftKV with this variable and without it
 #              LOAD       the program in control-plane, if it is built already
@@ -46,7 +47,7 @@ programs=
 for name in $sections; do
   case $name in
     history-cpu) [ -x "${BASELINE:-}/bin/kvstore" ] || fail "history-cpu needs another distribution in BASELINE" ;;
-    machine | jmh | history | history-watch | bare-grpc) ;;
+    machine | jmh | history | history-watch) ;;
     overload) [ "${SIDES:-}" = raftkv ] || programs="$programs etcd" ;;
     everyday | control-plane | claims) [ -n "${VARIANT:-}" ] || programs="$programs etcd" ;;
     *) programs="etcd wrk" ;;
@@ -68,7 +69,7 @@ case " $sections " in *" kubernetes "*)
     command -v "$program" >/dev/null || fail "$program is not in the PATH; see docs/benchmarks.md"
   done ;;
 esac
-case " $sections " in *" control-plane "* | *" bare-grpc "* | *" restart "* | *" overload "* | *" everyday "* | *" claims "* |\
+case " $sections " in *" control-plane "* | *" restart "* | *" overload "* | *" everyday "* | *" claims "* |\
   *" history"*)
   [ -n "${LOAD:-}" ] || go build -C bootstrap/benchmarks/control-plane -o "$load" . ||
     fail "cannot build the load of a control plane; install the Go that its go.mod names" ;;
@@ -89,7 +90,7 @@ measure() { # SECTION FLAGS...
   # shellcheck disable=SC2086
   "$JAVA" $flags -Xlog:disable -Xlog:all=error:stderr -XX:+DisplayVMOutputToStderr \
     --enable-native-access=ALL-UNNAMED "$@" -Draftkv.bench.dir="$folder" -Draftkv.bench.port="${PORT:-0}" \
-    -Draftkv.bench.load="$load" -Draftkv.bench.logs="$logs" \
+    -Draftkv.bench.load="$load" -Draftkv.bench.logs="$logs" -Draftkv.bench.rounds="${ROUNDS:-}" \
     -Draftkv.bench.dist="$dist" -cp "$lib/*" io.raftkv.benchmarks.Benchmarks "$section" "$effort"
 }
 
@@ -100,12 +101,6 @@ section() {
     jmh) measure jmh -Xms3g -Xmx3g --sun-misc-unsafe-memory-access=allow ;;
     # The prober's own optimizing compiler would take processor time from the servers.
     kubernetes) measure kubernetes -XX:TieredStopAtLevel=1 ;;
-    # The bare gRPC server runs in this process, with the servers' settings of Netty.
-    bare-grpc)
-      netty=-Dio.grpc.netty.shaded.io.netty
-      measure bare-grpc --sun-misc-unsafe-memory-access=allow "$netty.leakDetection.level=disabled" \
-        "$netty.jfr.enabled=false" "$netty.eventLoopThreads=$(nproc)"
-      ;;
     overload)
       measure overload -XX:TieredStopAtLevel=1 -Draftkv.bench.cases="${CASES:-}" -Draftkv.bench.sides="${SIDES:-}"
       ;;
@@ -114,7 +109,7 @@ section() {
       ;;
     history*)
       measure "$1" -XX:TieredStopAtLevel=1 -Draftkv.bench.keys="${KEYS:-}" -Draftkv.bench.first="${FIRST:-}" \
-        -Draftkv.bench.second="${SECOND:-}" -Draftkv.bench.baseline="${BASELINE:-}" -Draftkv.bench.rounds="${ROUNDS:-}"
+        -Draftkv.bench.second="${SECOND:-}" -Draftkv.bench.baseline="${BASELINE:-}"
       ;;
     *) measure "$1" ;;
   esac

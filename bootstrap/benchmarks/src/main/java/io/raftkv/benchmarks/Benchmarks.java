@@ -52,7 +52,6 @@ public final class Benchmarks {
           case "one-key" -> OneKeyGoals.section(effort);
           case "shards-goals" -> ShardGoals.section(effort);
           case "shards-nodes" -> ShardGoals.sixNodes(effort);
-          case "bare-grpc" -> ControlPlaneComparison.bareGrpc(effort);
           case "check-perf" -> CheckPerf.section();
           case "overload" -> OverloadGoals.section(effort);
           case "restart" -> LargeRestart.section(effort);

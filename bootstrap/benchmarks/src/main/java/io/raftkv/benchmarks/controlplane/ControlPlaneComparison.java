@@ -246,23 +246,4 @@ public final class ControlPlaneComparison {
     }
     return table.markdown();
   }
-
-  /** Measures gRPC-Java alone, and returns its section of the report. */
-  public static String bareGrpc(Effort effort) throws IOException, InterruptedException {
-    Table table = new Table("load", "requests/s", "CPU µs each");
-    try (BareGrpcServer server = new BareGrpcServer()) {
-      EnumSet<Load> loads = EnumSet.range(Load.UPDATE, Load.COUNT);
-      loads.remove(Load.DELAY); // its events must have the written values
-      for (Load load : loads) {
-        int seconds = effort.choose(Math.min(load.seconds, 15), 1);
-        var _ = LoadResult.measure(server, load.argument, keys(effort), seconds); // warms up
-        LoadResult bare = LoadResult.measure(server, load.argument, keys(effort), seconds);
-        if (bare.failed() > 0) {
-          throw new IllegalStateException("requests to the bare server failed: " + bare.json());
-        }
-        table.row(label(load), Figure.of(bare.perSecond()), Figure.of(bare.cpuMicros()));
-      }
-    }
-    return "### Bare gRPC\n\n" + table.markdown();
-  }
 }

@@ -12,12 +12,16 @@ import io.raftkv.benchmarks.report.Effort;
 import io.raftkv.benchmarks.report.Figure;
 import io.raftkv.benchmarks.report.Goal;
 import io.raftkv.benchmarks.report.GoalTable;
+import io.raftkv.benchmarks.report.Rounds;
 import io.raftkv.benchmarks.store.WorkFolder;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
 
-/** Compares three nodes of each store in the {@link KubernetesScenario}, one after the other. */
+/** Compares three nodes of each store in the {@link KubernetesScenario}, in alternating rounds. */
 public final class KubernetesComparison {
   /**
    * The goal for a killed leader. etcd elects a leader in about 1.1 s, but writes that it forwarded
@@ -27,57 +31,50 @@ public final class KubernetesComparison {
 
   private final GoalTable table = new GoalTable();
 
+  private final List<Result> ours = new ArrayList<>();
+  private final List<Result> theirs = new ArrayList<>();
+
   private KubernetesComparison() {}
 
   /** Runs the benchmark and returns its section of the report. */
   public static String section(Effort effort) throws IOException, InterruptedException {
     String version = Program.output(List.of("kube-apiserver", "--version")).strip();
+    KubernetesComparison comparison = new KubernetesComparison();
+    for (int round = 0; round < effort.rounds(); round++) {
+      comparison.runRound(effort);
+    }
+    return "### Under Kubernetes\n\n%s, with mutual TLS.\n\n%s"
+        .formatted(version, comparison.markdown(effort));
+  }
+
+  private void runRound(Effort effort) throws IOException, InterruptedException {
     try (WorkFolder work = WorkFolder.create("kubernetes")) {
       Path folder = work.path().toAbsolutePath();
-      Certificates certificates = Certificates.create(folder.resolve("certs"));
-      KubernetesComparison comparison = new KubernetesComparison();
-      Servers raftKv = RaftServers.withTls(folder.resolve("raftkv"), Servers.NODES, certificates);
-      Result ours =
-          comparison.table.attempt(
-              "RaftKV",
-              Result.missing(),
-              () -> KubernetesScenario.run(raftKv, certificates, effort));
-      Servers etcd = new EtcdServers(folder.resolve("etcd"), Servers.NODES, certificates);
-      Result theirs =
-          comparison.table.attempt(
-              "etcd", Result.missing(), () -> KubernetesScenario.run(etcd, certificates, effort));
-      return "### Under Kubernetes\n\n"
-          + version
-          + ", with mutual TLS.\n\n"
-          + comparison.markdown(ours, theirs, effort);
+      Certificates tls = Certificates.create(folder.resolve("certs"));
+      Servers raftKv = RaftServers.withTls(folder.resolve("raftkv"), Servers.NODES, tls);
+      ours.add(
+          table.attempt(
+              "RaftKV", Result.missing(), () -> KubernetesScenario.run(raftKv, tls, effort)));
+      Servers etcd = new EtcdServers(folder.resolve("etcd"), Servers.NODES, tls);
+      theirs.add(
+          table.attempt("etcd", Result.missing(), () -> KubernetesScenario.run(etcd, tls, effort)));
     }
   }
 
-  private String markdown(Result ours, Result theirs, Effort effort) {
+  private String markdown(Effort effort) {
     String pods = Figure.of(KubernetesScenario.pods(effort));
     String updates = KubernetesScenario.largeUpdates(effort) + " updates of 900 KB";
-    cpu("until the nodes serve", ours.serving(), theirs.serving(), Goal.NONE);
-    cpu("until " + pods + " pods are created", ours.podsCreated(), theirs.podsCreated(), Goal.NONE);
-    cpu("in all, with restarts and " + updates, ours.end(), theirs.end(), Goal.ratioAtMost(3));
-    table.row("CPU in the warm stretch, s", ours.warm().cpuSeconds(), theirs.warm().cpuSeconds());
-    table.row("… JIT compilers, %", ours.warm().compilerPercent());
-    table.row("… commands per entry", ours.warm().commandsPerEntry());
-    table.row(
-        "slowest request before the restarts, s",
-        ours.withoutFaults().slowestSeconds(),
-        theirs.withoutFaults().slowestSeconds());
-    table.row(
-        "… failed attempts", ours.withoutFaults().failures(), theirs.withoutFaults().failures());
-    requests("when the leader is killed", ours.leaderKilled(), theirs.leaderKilled(), FAILOVER);
-    requests("in a rolling restart", ours.rollingRestart(), theirs.rollingRestart(), Goal.NONE);
-    requests(
-        "after `kill -9` of all nodes", ours.allKilled(), theirs.allKilled(), Goal.atMost(8.45));
-    table.row(
-        "… caches listed anew",
-        ours.allKilled().cacheLists(),
-        theirs.allKilled().cacheLists(),
-        Goal.atMost(0));
-    table.row("caches listed anew in the earlier steps", earlierLists(ours), earlierLists(theirs));
+    cpu("until the nodes serve", Result::serving, Goal.NONE);
+    cpu("until " + pods + " pods are created", Result::podsCreated, Goal.NONE);
+    cpu("in all, with restarts and " + updates, Result::end, Goal.ratioAtMost(2.3));
+    row("CPU in the warm stretch, s", one -> one.warm().cpuSeconds(), Goal.ratioAtMost(1));
+    row("… JIT compilers, %", one -> one.warm().compilerPercent(), Goal.NONE);
+    requests("before the restarts", Result::withoutFaults, Goal.NONE);
+    requests("when the leader is killed", Result::leaderKilled, FAILOVER);
+    requests("in a rolling restart", Result::rollingRestart, Goal.NONE);
+    requests("after `kill -9` of all nodes", Result::allKilled, Goal.ratioAtMost(3));
+    row("… caches listed anew", one -> one.allKilled().cacheLists(), Goal.atMost(0));
+    row("caches listed anew in the earlier steps", KubernetesComparison::earlierLists, Goal.NONE);
     return table.markdown();
   }
 
@@ -87,14 +84,17 @@ public final class KubernetesComparison {
         + result.rollingRestart().cacheLists();
   }
 
-  private void cpu(String when, Mark ours, Mark theirs, Goal goal) {
-    table.row("CPU " + when + ", s", ours.cpuSeconds(), theirs.cpuSeconds(), goal);
-    table.row("… elapsed time, s", ours.seconds(), theirs.seconds());
+  private void cpu(String when, Function<Result, Mark> mark, Goal goal) {
+    row("CPU " + when + ", s", one -> mark.apply(one).cpuSeconds(), goal);
+    row("… elapsed time, s", one -> mark.apply(one).seconds(), Goal.NONE);
   }
 
-  private void requests(String when, Impact ours, Impact theirs, Goal goal) {
-    table.row(
-        "slowest request " + when + ", s", ours.slowestSeconds(), theirs.slowestSeconds(), goal);
-    table.row("… failed attempts", ours.failures(), theirs.failures());
+  private void requests(String when, Function<Result, Impact> impact, Goal goal) {
+    row("slowest request " + when + ", s", one -> impact.apply(one).slowestSeconds(), goal);
+    row("… failed attempts", one -> impact.apply(one).failures(), Goal.NONE);
+  }
+
+  private void row(String what, ToDoubleFunction<Result> figure, Goal goal) {
+    table.row(what, Rounds.of(ours, figure), Rounds.of(theirs, figure), goal);
   }
 }

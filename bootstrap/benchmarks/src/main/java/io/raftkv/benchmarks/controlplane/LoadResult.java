@@ -3,7 +3,6 @@ package io.raftkv.benchmarks.controlplane;
 import io.raftkv.benchmarks.cluster.Program;
 import io.raftkv.benchmarks.cluster.RequestCost;
 import io.raftkv.benchmarks.cluster.Servers;
-import io.raftkv.benchmarks.cluster.Shared;
 import java.io.IOException;
 import java.net.URI;
 import java.util.List;
@@ -41,18 +40,6 @@ record LoadResult(String json, Usage usage) {
 
   static String endpoints(List<URI> nodes) {
     return nodes.stream().map(URI::getAuthority).collect(Collectors.joining(","));
-  }
-
-  /** Runs a load at a server in this process. */
-  static LoadResult measure(BareGrpcServer server, String name, int keys, int seconds)
-      throws InterruptedException {
-    double before = ownCpuSeconds();
-    String json = run(server.address(), name, keys, seconds);
-    return new LoadResult(json, new Usage(ownCpuSeconds() - before, Double.NaN, Shared.MISSING));
-  }
-
-  private static double ownCpuSeconds() {
-    return Usage.seconds(ProcessHandle.current().info().totalCpuDuration().orElseThrow());
   }
 
   static String run(String endpoints, String name, int keys, int seconds, String... flags)

@@ -7,10 +7,12 @@ import io.raftkv.benchmarks.cluster.Servers;
 import io.raftkv.benchmarks.report.Effort;
 import io.raftkv.benchmarks.report.Goal;
 import io.raftkv.benchmarks.report.GoalTable;
+import io.raftkv.benchmarks.report.Rounds;
 import io.raftkv.benchmarks.store.WorkFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -66,8 +68,8 @@ public final class OverloadGoals {
 
   private final Effort effort;
   private final GoalTable goals = new GoalTable();
-  private final Map<Case, LoadResult> ours = new EnumMap<>(Case.class);
-  private final Map<Case, LoadResult> theirs = new EnumMap<>(Case.class);
+  private final Map<Case, List<LoadResult>> ours = new EnumMap<>(Case.class);
+  private final Map<Case, List<LoadResult>> theirs = new EnumMap<>(Case.class);
 
   private OverloadGoals(Effort effort) {
     this.effort = effort;
@@ -77,7 +79,9 @@ public final class OverloadGoals {
   public static String section(Effort effort) throws InterruptedException {
     OverloadGoals run = new OverloadGoals(effort);
     List<Case> cases = chosen("cases", List.of(Case.values()));
-    for (String side : chosen("sides", List.of("raftkv", "etcd"))) {
+    List<String> sides = chosen("sides", List.of("raftkv", "etcd"));
+    for (int turn = 0; turn < effort.rounds() * sides.size(); turn++) {
+      String side = sides.get(turn % sides.size());
       Queue<Case> left = new ArrayDeque<>(cases);
       while (!left.isEmpty()) {
         Case first = left.remove();
@@ -164,7 +168,7 @@ public final class OverloadGoals {
             "-top=" + (isOurs ? servers.clientUri(0) : ""),
             "-pids="
                 + servers.pids().stream().map(Object::toString).collect(Collectors.joining(" ")));
-    (isOurs ? ours : theirs).put(greedy, result);
+    (isOurs ? ours : theirs).computeIfAbsent(greedy, _ -> new ArrayList<>()).add(result);
     Files.writeString(servers.folder().resolve(greedy + ".log"), result.json());
     // A cluster that is only slow goes on, since a new one would be slower still.
     return result.field("dead_nodes") == 0
@@ -184,10 +188,17 @@ public final class OverloadGoals {
   private void addRows(Case of) {
     row(of, "**" + of.title + "**: P99, ms", "p99", P99);
     row(of, "… slowest, ms", "max", Goal.NONE);
-    row(of, "… failed requests", "failed", Goal.atMost(0));
+    row(
+        of,
+        "… failed requests",
+        "failed",
+        Goal.atMost(0)
+            .withoutFailures(results(ours, of).stream().mapToLong(LoadResult::failed).sum()));
     row(of, "… lost leases", "lost_leases", Goal.atMost(0));
     row(of, "… elections", "elections", Goal.atMost(0));
-    if (Stream.of(ours, theirs).anyMatch(side -> result(side, of).field("dead_nodes") > 0)) {
+    if (Stream.of(ours, theirs)
+        .flatMap(side -> results(side, of).stream())
+        .anyMatch(one -> one.field("dead_nodes") > 0)) {
       row(of, "… dead nodes", "dead_nodes", Goal.atMost(0));
     }
     if (of == Case.NONE) {
@@ -200,7 +211,11 @@ public final class OverloadGoals {
       return;
     }
     row(of, "… first in `top` after, s", "top", Goal.atMost(5));
-    row(of, "… the greedy client's " + of.work + "/s", "rate", Goal.NONE);
+    row(
+        of,
+        "… the greedy client's " + of.work + "/s",
+        "rate",
+        of == Case.NARROW_WATCHES ? Goal.ratioAtLeast(1) : Goal.NONE);
     switch (of) {
       case TENFOLD -> {
         row(
@@ -229,13 +244,10 @@ public final class OverloadGoals {
 
   private void row(Case of, String what, ToDoubleFunction<LoadResult> figure, Goal goal) {
     goals.row(
-        what,
-        figure.applyAsDouble(result(ours, of)),
-        figure.applyAsDouble(result(theirs, of)),
-        goal);
+        what, Rounds.of(results(ours, of), figure), Rounds.of(results(theirs, of), figure), goal);
   }
 
-  private static LoadResult result(Map<Case, LoadResult> side, Case of) {
-    return side.getOrDefault(of, LoadResult.MISSING);
+  private static List<LoadResult> results(Map<Case, List<LoadResult>> side, Case of) {
+    return side.getOrDefault(of, List.of());
   }
 }

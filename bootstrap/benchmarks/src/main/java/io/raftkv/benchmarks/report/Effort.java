@@ -7,6 +7,13 @@ public enum Effort {
   /** A short run, which shows that the benchmarks work; its figures mean little. */
   QUICK;
 
+  /**
+   * Returns the rounds of a long section. The property {@code raftkv.bench.rounds} may set them.
+   */
+  public int rounds() {
+    return Integer.getInteger("raftkv.bench.rounds", choose(3, 1));
+  }
+
   /** Returns the value that belongs to this effort. */
   public <T> T choose(T full, T quick) {
     return switch (this) {
