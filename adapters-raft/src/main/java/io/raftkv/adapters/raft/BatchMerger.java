@@ -46,6 +46,7 @@ final class BatchMerger {
   private @Nullable Long timerNanos; // the end of the earliest timer
   private int expected; // the number of commands for which the next entry waits
   private long expectedNanos; // until this time
+  private boolean isGathering;
   private boolean isStopped;
 
   /** The log of a leader. */
@@ -120,7 +121,12 @@ final class BatchMerger {
       }
       boolean isFull = waitingCommands >= limits.commands() || waitingBytes >= limits.bytes();
       if (isFull || isStopped || left <= 0) {
+        isGathering = false;
         return new Entry(++sent, takeParts());
+      }
+      if (completed == sent && !isGathering) {
+        isGathering = true;
+        Adaptation.GATHERED_ENTRY.note();
       }
       long end = now + left;
       if (timerNanos == null || end - timerNanos < 0) {
@@ -194,9 +200,6 @@ final class BatchMerger {
         limits.turns().isBusy()
             ? waitingCommands + served.stream().mapToInt(Waiting::commands).sum()
             : 0;
-    if (waitingCommands > 0 && expected > 0) {
-      Adaptation.GATHERED_ENTRY.note();
-    }
     expectedNanos = nanoTime.getAsLong() + GATHER_MAX.toNanos();
   }
 

@@ -12,13 +12,13 @@ public enum Adaptation {
   GATHERED_ENTRY,
   /** A group has begun to wait for the entries of other groups. */
   WRITE_TURN,
-  /** Entries follow each other so closely that the next one is to announce a commit. */
+  /** Entries for a follower come so closely that the next one is to announce a commit. */
   DELAYED_COMMIT,
   /** The next segment of a standalone server's log is not filled with zeros. */
   SPARSE_SEGMENT,
   /** Events for many watches wait for further ones. */
   DELAYED_EVENTS,
-  /** The messages of a watch stream wait for further ones. */
+  /** A message of a watch stream waits for further ones. */
   DELAYED_MESSAGES,
   /** A gRPC connection has had its share of its event loop. */
   READ_TURN,

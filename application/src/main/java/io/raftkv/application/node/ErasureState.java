@@ -104,7 +104,7 @@ public final class ErasureState {
   }
 
   /** Lets this thread save the waiting requests, and all later ones. */
-  void saveRequestsOn(Executor thread) {
+  public void saveRequestsOn(Executor thread) {
     saving = thread;
     saveSoon();
   }

@@ -95,12 +95,12 @@ final class DeliveryBatcher {
   /** Delivers the changes that need not wait. */
   void deliverUndelayed() {
     if (isDelaying && !delayed.isEmpty()) {
+      Adaptation.DELAYED_EVENTS.note();
       drain(prompt);
       return;
     }
     if (!delayed.isEmpty()) {
       isDelaying = true;
-      Adaptation.DELAYED_EVENTS.note();
       Duration delay = DELAY_PER_WATCH.multipliedBy(delayed.size());
       timer.accept(delay.compareTo(DELAY_MAX) < 0 ? delay : DELAY_MAX, this::endDelay);
     }

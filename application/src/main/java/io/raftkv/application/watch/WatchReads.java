@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The reads from disk for all watches of a node that are behind, and the memory for their results.
  * Clients take turns. If the memory is full, the oldest results go and are read again later, so a
- * stalled client delays nobody. Only the thread of the watches uses this class.
+ * stalled client delays no other connection. Only the thread of the watches uses this class.
  */
 public final class WatchReads {
   /** The most memory for results that watchers have not taken. */
@@ -77,7 +77,7 @@ public final class WatchReads {
     private final ClientId client;
     private final SequencedSet<Buffer> queue = new LinkedHashSet<>();
     private final NavigableMap<Place, Buffer> scans = new TreeMap<>(Place.ORDER);
-    private final Set<Buffer> taking = new HashSet<>(); // those of the last shared read
+    private final Set<Buffer> taking = new HashSet<>(); // until they ask for more
     private long sharedReads;
     private long readFrom;
     private long reach = Long.MAX_VALUE; // the revisions of the last read
@@ -140,6 +140,9 @@ public final class WatchReads {
      * stay together.
      */
     void awaitTaking(List<Buffer> served, BiConsumer<Duration, Runnable> timer) {
+      if (!taking.isEmpty()) {
+        return; // a stream has stalled, and each further pause would be in vain
+      }
       taking.addAll(served);
       isTaking = true;
       long read = ++sharedReads;
@@ -158,7 +161,6 @@ public final class WatchReads {
 
     void endTaking(long read) {
       if (read == sharedReads) {
-        taking.clear();
         isTaking = false;
         askForTurn();
         startReads();

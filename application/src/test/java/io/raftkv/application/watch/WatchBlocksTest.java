@@ -364,10 +364,14 @@ final class WatchBlocksTest extends WatchLoopTestCase {
   }
 
   @Test
-  void aStalledWatchHoldsUpTheOthersOfItsConnectionOnlyUntilTheyHaveTakenTheirSteps() {
+  void stalledWatchesHoldUpTheOthersOfTheirConnectionOnlyOnce() {
     writeAll();
     List<Recorder> fleet = List.copyOf(beginFleet(20).keySet());
-    fleet.getLast().ready = false;
+    for (int start = 1; start < 900; start += 150) {
+      Recorder stalled = new Recorder();
+      begin(query("k0", start, false), stalled);
+      stalled.ready = false;
+    }
     int periods = 0;
     while (!disk.isEmpty() || !timers.isEmpty()) {
       periods += disk.isEmpty() && fleet.get(1).changes().size() < 1_000 ? 1 : 0;

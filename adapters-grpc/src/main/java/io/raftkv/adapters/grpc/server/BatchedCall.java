@@ -64,9 +64,9 @@ final class BatchedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     }
     boolean wasFull = isFull();
     queue.add(message);
+    Adaptation.DELAYED_MESSAGES.note();
     queuedBytes += ((MessageLite) message).getSerializedSize();
     if (isFirst || (isFull() && !wasFull)) {
-      Adaptation.DELAYED_MESSAGES.note();
       try {
         var _ = loop.schedule(this::drain, isFull() ? 0 : DELAY_NANOS, TimeUnit.NANOSECONDS);
       } catch (RejectedExecutionException stopped) {
