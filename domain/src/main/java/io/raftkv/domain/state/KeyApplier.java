@@ -384,11 +384,13 @@ final class KeyApplier {
     boolean writes = false;
     int position = 0;
     for (Command.Change change : batch.changes()) {
-      VersionedValue current = live(keySpace.newest(change.key()));
-      if (!Conditions.hold(change.precondition(), current)) {
-        return preconditionFailed(position, current);
+      if (!(change.precondition() instanceof Precondition.None)) { // spares a search of the tree
+        VersionedValue current = live(keySpace.newest(change.key()));
+        if (!Conditions.hold(change.precondition(), current)) {
+          return preconditionFailed(position, current);
+        }
       }
-      writes |= writes(change);
+      writes = writes || writes(change);
       position++;
     }
     if (batch.changes().stream().anyMatch(this::namesUnknownLease)) {
