@@ -216,8 +216,12 @@ public final class WatchBuffer extends MemoryPool.Holder {
       return () -> {}; // the disk is slow, not the client
     }
     close();
+    return this::cutOff;
+  }
+
+  private void cutOff() {
     responses.countDisconnect();
-    return disconnect;
+    disconnect.run();
   }
 
   void close() {
@@ -263,7 +267,7 @@ public final class WatchBuffer extends MemoryPool.Holder {
     private final long previousBytes;
     private final CompletableFuture<Watch> watch = new CompletableFuture<>();
     private final JoinTurn joinTurn =
-        new JoinTurn(responses.joins, client, this::ready, disconnect);
+        new JoinTurn(responses.joins, client, this::ready, WatchBuffer.this::cutOff);
     private volatile boolean hasTurn;
     // Only used by the thread of the signals.
     private final Deque<Held> held = new ArrayDeque<>(1);

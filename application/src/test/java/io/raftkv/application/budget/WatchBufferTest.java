@@ -49,7 +49,12 @@ final class WatchBufferTest {
       new MemoryPool(MemoryPool.Use.EVENTS, 2 * LARGE, this, () -> nanos, tasks::add);
 
   private final ResponseBudget responses =
-      new ResponseBudget(new ResponseLimits(1 << 20, 0, 1 << 20, 0, 1), RealTime.SCHEDULER);
+      new ResponseBudget(
+          new ResponseLimits(1 << 20, 0, 1 << 20, 0, 1),
+          Duration.ofMinutes(1),
+          () -> nanos,
+          tasks::add,
+          RealTime.SCHEDULER);
 
   /** A stream with one watch, whose transport is full after each signal until the client reads. */
   private class Client implements Watcher, Watch {
@@ -308,6 +313,17 @@ final class WatchBufferTest {
     first.hasRead = true;
     readUntilDelivered(second);
     assertInstanceOf(WatchSignal.Changed.class, second.delivered.getFirst());
+  }
+
+  @Test
+  void aWatchThatStallsWhileItJoinsLosesItsTurnAndCountsAsDisconnected() {
+    Client stalled = new JoiningClient().deliver(deletion(10));
+    Client waiting = new JoiningClient().deliver(deletion(10));
+    nanos += Duration.ofMinutes(1).toNanos();
+    run();
+    assertTrue(stalled.isDisconnected);
+    assertFalse(waiting.isDisconnected);
+    assertEquals(1, responses.disconnected());
   }
 
   @Test
