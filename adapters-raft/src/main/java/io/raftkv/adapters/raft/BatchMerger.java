@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Under load, callers send their next commands as soon as they have the results of the last. A
  * leader that is short of CPU time waits briefly for as many commands as it has just served.
- * Otherwise they would just miss each next entry. A lone caller never waits.
+ * Otherwise they would just miss each next entry. A lone caller waits only if it sends fewer
+ * commands than the last entry had.
  */
 final class BatchMerger {
   /** The longest wait for as many commands as were just served. */

@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** One read of a watch's next changes from the history. It may wait for the disk. */
@@ -49,7 +48,7 @@ final class BlockScan {
    *
    * @param withinRevision their start; null if each begins with a whole revision
    */
-  private record Filter(
+  private record Likeness(
       List<KeyRange> ranges, Set<KeyChange.Kind> kinds, @Nullable Position withinRevision) {}
 
   /** A watch's wish for its changes from a start, up to the revision {@code upTo} at most. */
@@ -78,15 +77,15 @@ final class BlockScan {
    * @param bytesMax the same for all distinct steps together
    */
   static List<Optional<Cursor>> read(List<Request> requests, long bytes, long bytesMax) {
-    Map<Filter, BlockScan> earliest = new LinkedHashMap<>();
+    Map<Likeness, BlockScan> earliest = new LinkedHashMap<>();
     Set<List<KeyRange>> needed = new HashSet<>();
     List<BlockScan> scans = new ArrayList<>();
     for (Request one : requests) {
       Position within = one.start().offset() == 0 ? null : one.start();
-      Filter filter = new Filter(one.filter().ranges(), one.filter().query().kinds(), within);
-      scans.add(earliest.computeIfAbsent(filter, _ -> new BlockScan(one)));
+      Likeness likeness = new Likeness(one.filter().ranges(), one.filter().query().kinds(), within);
+      scans.add(earliest.computeIfAbsent(likeness, _ -> new BlockScan(one)));
       if (one.client().equals(requests.getFirst().client())) {
-        needed.add(filter.ranges());
+        needed.add(likeness.ranges());
       }
     }
     advance(List.copyOf(earliest.values()), needed, bytes, bytesMax);
@@ -137,9 +136,9 @@ final class BlockScan {
      */
     void advance(Set<List<KeyRange>> needed) {
       List<KeyRange> ranges = needed.stream().flatMap(List::stream).distinct().toList();
-      Map<Boolean, List<BlockScan>> isNeeded =
-          scans.stream().collect(Collectors.partitioningBy(one -> needed.contains(one.ranges())));
-      List<BlockScan> own = isNeeded.getOrDefault(true, List.of());
+      List<BlockScan> own = scans.stream().filter(one -> needed.contains(one.ranges())).toList();
+      List<BlockScan> others =
+          scans.stream().filter(one -> !needed.contains(one.ranges())).toList();
       RangeReader records = new RangeReader(scans.getFirst().reader, ranges);
       // A read that ends within a block makes the next one decode that block again.
       for (int i = 0; i < LOOKUPS_MAX && bytes <= bytesMax - bytesMax / 4; i++) {
@@ -149,7 +148,7 @@ final class BlockScan {
         BlockScan first = scans.stream().filter(scan -> !scan.isFull()).findFirst().orElseThrow();
         List<HistoryRecord> next = records.read(first::isAhead);
         if (records.hasSkipped() || bytes > bytesMax / 2) {
-          isNeeded.getOrDefault(false, List.of()).forEach(other -> other.room = 0);
+          others.forEach(other -> other.room = 0);
         }
         share(next, first);
       }

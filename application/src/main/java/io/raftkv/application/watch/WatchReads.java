@@ -100,34 +100,19 @@ public final class WatchReads {
     /** Serves many watches at once, and in some turns the one that has waited longest. */
     void takeTurn() {
       turns = (turns + 1) % TURNS_FOR_OLDEST;
-      boolean hasStarted = turns > 0 && !isTaking && !scans.isEmpty() && many().startRead();
+      boolean hasStarted = turns > 0 && !isTaking && !scans.isEmpty() && scanForMany().startRead();
       while (!hasStarted && !isTaking && !queue.isEmpty()) {
         hasStarted = queue.removeFirst().startRead();
       }
       isBusy = hasStarted;
     }
 
-    /**
-     * Returns the earliest scan whose read would serve half as many revisions as the best one. So
-     * those behind join those ahead, but a few latecomers do not hold up all.
-     */
-    private Buffer many() {
+    private Buffer scanForMany() {
       long[] starts = scans.keySet().stream().mapToLong(Place::revision).toArray();
-      double[] served = new double[starts.length];
-      double most = 0;
-      double sum = 0; // of the starts from the one at the index from to that before to
-      for (int from = 0, to = 0; from < starts.length; sum -= starts[from++] - starts[0]) {
-        for (; to < starts.length && starts[to] - starts[from] <= reach; to++) {
-          sum += starts[to] - starts[0];
-        }
-        served[from] = (to - from) * ((double) reach + starts[from] - starts[0]) - sum;
-        most = Math.max(most, served[from]);
-      }
-      int first = 0;
-      while (served[first] < most / 2) {
-        first++;
-      }
-      return scans.values().stream().skip(first).findFirst().orElseThrow();
+      return scans.values().stream()
+          .skip(ScanChoice.among(starts, reach))
+          .findFirst()
+          .orElseThrow();
     }
 
     void endTurn() {
