@@ -118,17 +118,17 @@ bench-cluster: dist ## compare three nodes with three of etcd for a quarter of a
 bench-cluster-quick: dist  ## the same in two minutes, only to see that the benchmark works
 	SECTIONS="machine cluster" DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)
 bench-grpc: dist    ## compare gRPC and watches with etcd for a quarter of an hour
-	SECTIONS="machine grpc control-plane" CASES="fanout delay" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
+	SECTIONS="machine one-key control-plane" CASES="fanout delay" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
 bench-grpc-quick: dist  ## the same in two minutes, only to see that the benchmark works
-	SECTIONS="machine grpc control-plane" CASES="fanout delay" DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)
+	SECTIONS="machine one-key control-plane" CASES="fanout delay" DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)
 bench-etcd: dist    ## compare with etcd through etcd's API, for twenty minutes
 	SECTIONS="machine control-plane" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
 bench-etcd-quick: dist  ## the same in two minutes, only to see that the benchmark works
 	SECTIONS="machine control-plane" DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)
-bench-shards: dist  ## measure shards on three and six nodes for ten minutes
-	SECTIONS="machine shards-goals shards-nodes" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
+bench-shards: dist  ## measure what busy and idle shards cost, for a few minutes
+	SECTIONS="machine shards-goals" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
 bench-shards-quick: dist  ## the same, but short, only to see that the benchmark works
-	SECTIONS="machine shards-goals shards-nodes" DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)
+	SECTIONS="machine shards-goals" DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)
 bench-sick-nodes: dist  ## compare what one sick node does to RaftKV and to etcd, for 25 minutes, as root: ROWS=pattern
 	bootstrap/benchmarks/sick-nodes/run.py $(DIST) "$$ROWS"
 bench-encryption: dist  ## compare updates and gets with and without encryption for six minutes

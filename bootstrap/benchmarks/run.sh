@@ -6,8 +6,7 @@
 #              BENCH_DIR  the folder for data during the run, on a real disk and not on a file system in memory
 #              PORT     the first of the ports on which the servers listen; by default any free ones
 #              SECTIONS   the parts to run; by default all of one node: machine jmh one-node;
-#                         "machine cluster" for HTTP on three nodes, "machine grpc" for gRPC,
-#                         "machine shards-nodes" for shards on six nodes,
+#                         "machine cluster" for HTTP on three nodes,
 #                         "machine kubernetes everyday control-plane claims jmh one-key check-perf shards-goals
 #                         restart" for the goals,
 #                         "machine history history-watch history-cpu" for the history, "overload" for fairness
@@ -54,7 +53,7 @@ for name in $sections; do
   esac
 done
 case " $sections " in *" check-perf "*) programs="$programs etcdctl" ;; esac
-case " $sections " in *" one-"* | *" cluster "* | *" grpc "*) programs="$programs h2load" ;; esac
+case " $sections " in *" one-"* | *" cluster "*) programs="$programs h2load" ;; esac
 for program in $programs; do
   command -v "$program" >/dev/null || fail "$program is not in the PATH; see docs/benchmarks.md"
 done

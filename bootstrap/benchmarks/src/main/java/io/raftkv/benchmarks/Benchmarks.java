@@ -3,7 +3,6 @@ package io.raftkv.benchmarks;
 import io.raftkv.benchmarks.cluster.Launcher;
 import io.raftkv.benchmarks.cluster.OneKey;
 import io.raftkv.benchmarks.cluster.OneKeyGoals;
-import io.raftkv.benchmarks.cluster.Servers;
 import io.raftkv.benchmarks.cluster.ShardGoals;
 import io.raftkv.benchmarks.controlplane.CheckPerf;
 import io.raftkv.benchmarks.controlplane.ClaimedRates;
@@ -42,8 +41,7 @@ public final class Benchmarks {
         switch (arguments[0]) {
           case "machine" -> Machine.section();
           case "jmh" -> Microbenchmarks.section(effort);
-          case "one-node" -> OneKey.overGrpc(1, effort);
-          case "grpc" -> OneKey.overGrpc(Servers.NODES, effort);
+          case "one-node" -> OneKey.oneNode(effort);
           case "cluster" -> OneKey.overHttp(effort);
           case "kubernetes" -> KubernetesComparison.section(effort);
           case "control-plane" -> ControlPlaneComparison.section(effort);
@@ -51,7 +49,6 @@ public final class Benchmarks {
           case "claims" -> ClaimedRates.section(effort);
           case "one-key" -> OneKeyGoals.section(effort);
           case "shards-goals" -> ShardGoals.section(effort);
-          case "shards-nodes" -> ShardGoals.sixNodes(effort);
           case "check-perf" -> CheckPerf.section();
           case "overload" -> OverloadGoals.section(effort);
           case "restart" -> LargeRestart.section(effort);

@@ -18,7 +18,7 @@ final class ManyShards {
   /** Measures a new cluster with more and more shards. */
   static List<Idle> measure(Effort effort) throws IOException, InterruptedException {
     List<Idle> steps = new ArrayList<>();
-    try (ShardedServers cluster = new ShardedServers(3)) {
+    try (ShardedServers cluster = new ShardedServers()) {
       cluster.start(0);
       int made = 0;
       for (int shards : effort.choose(List.of(0, 50, 200), List.of(0, AT_ONCE))) {

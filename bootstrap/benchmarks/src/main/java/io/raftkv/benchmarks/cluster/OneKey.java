@@ -26,13 +26,10 @@ public final class OneKey {
     return "### HTTP beside etcd's gRPC\n\n" + compare(Servers.NODES, usual, shapes, effort);
   }
 
-  /** Returns the section that compares the gRPC of both stores, with this number of nodes. */
-  public static String overGrpc(int nodes, Effort effort) throws IOException, InterruptedException {
+  /** Returns the section that compares the gRPC of both stores, with one node each. */
+  public static String oneNode(Effort effort) throws IOException, InterruptedException {
     List<Shape> shapes = List.of(Shape.USUAL, Shape.LONE, new Shape(64, 1), new Shape(32, 32));
-    return "### gRPC beside etcd's, "
-        + (nodes == 1 ? "one node" : nodes + " nodes")
-        + "\n\n"
-        + compare(nodes, Shape::load, shapes, effort);
+    return "### gRPC beside etcd's, one node\n\n" + compare(1, Shape::load, shapes, effort);
   }
 
   /** Measures each operation with each shape. The warm-up has the first shape. */

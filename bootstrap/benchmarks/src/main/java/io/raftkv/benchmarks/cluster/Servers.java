@@ -311,14 +311,9 @@ public abstract class Servers implements AutoCloseable {
 
   /** Returns the processor time of all nodes, including their processes before a restart. */
   public Duration cpu() {
-    return cpuByNode().stream().reduce(cpuOfEnded, Duration::plus);
-  }
-
-  /** Returns the processor time of each node's current process. */
-  List<Duration> cpuByNode() {
     return processes.stream()
         .map(process -> process.info().totalCpuDuration().orElse(Duration.ZERO))
-        .toList();
+        .reduce(cpuOfEnded, Duration::plus);
   }
 
   /** Returns the part of {@link #cpu} that JIT compilers used. All nodes must be running. */

@@ -1,22 +1,31 @@
 package io.raftkv.benchmarks.cluster;
 
 import io.raftkv.benchmarks.cluster.ManyShards.Idle;
-import io.raftkv.benchmarks.cluster.ShardGrowth.Step;
+import io.raftkv.benchmarks.cluster.ShardedServers.Load;
 import io.raftkv.benchmarks.cluster.ShardedServers.Result;
 import io.raftkv.benchmarks.report.Effort;
 import io.raftkv.benchmarks.report.Goal;
 import io.raftkv.benchmarks.report.GoalTable;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** The figures of the shard benchmarks that have goals. The baseline is RaftKV itself. */
 public final class ShardGoals {
+  private static final int SLICES = 12;
+  private static final int CONNECTIONS_OF_SLICE = 16;
+
+  /** The measurements with one number of shards. */
+  private record Step(int shards, Result puts, Result gets) {}
+
   private ShardGoals() {}
 
   /** Measures, and returns the section of the report. */
   public static String section(Effort effort) throws InterruptedException {
     GoalTable table = new GoalTable("baseline");
-    List<Step> steps = table.attempt("puts", List.of(), () -> grow(Servers.NODES, effort));
+    List<Step> steps = table.attempt("puts", List.of(), () -> grow(effort));
     if (!steps.isEmpty()) {
       Result many = steps.getLast().puts();
       Result none = steps.getFirst().puts();
@@ -45,34 +54,42 @@ public final class ShardGoals {
     return "### The cost of shards\n\n" + table.markdown();
   }
 
-  /**
-   * Returns the section that compares six nodes with three. The busiest node would limit a cluster
-   * of separate machines.
-   */
-  public static String sixNodes(Effort effort) throws IOException, InterruptedException {
-    GoalTable table = new GoalTable("three nodes");
-    Step sharded = grow(Servers.NODES, effort).getLast();
-    table.row(
-        "put with " + sharded.shards() + " shards, CPU µs of the busiest node",
-        grow(2 * Servers.NODES, effort).getLast().puts().busiestNodeMicros(),
-        sharded.puts().busiestNodeMicros(),
-        Goal.ratioAtMost(0.75));
-    Result onThree = ShardGrowth.balanced(Servers.NODES, effort);
-    Result onSix = ShardGrowth.balanced(2 * Servers.NODES, effort);
-    table.row(
-        "… with balanced leaders",
-        onSix.busiestNodeMicros(),
-        onThree.busiestNodeMicros(),
-        Goal.ratioAtMost(0.75));
-    table.row("… CPU µs of all nodes", onSix.cpuMicros(), onThree.cpuMicros());
-    table.row("… commands per entry", onSix.commandsPerEntry(), onThree.commandsPerEntry());
-    return "### Shards on six nodes\n\n" + table.markdown();
+  /** Starts a cluster, and measures it with 0, 6 and 12 shards. */
+  private static List<Step> grow(Effort effort) throws IOException, InterruptedException {
+    try (ShardedServers cluster = new ShardedServers()) {
+      cluster.start(SLICES);
+      Step none = measure(cluster, 0, effort);
+      for (int slice = 0; slice < SLICES; slice += 2) {
+        cluster.split(slice, slice + 2);
+      }
+      Step half = measure(cluster, SLICES / 2, effort);
+      for (int slice = 1; slice < SLICES; slice += 2) {
+        cluster.split(slice, slice + 1);
+      }
+      return List.of(none, half, measure(cluster, SLICES, effort));
+    }
   }
 
-  private static List<Step> grow(int nodes, Effort effort)
+  private static List<Load> loadsAtLeaders(ShardedServers cluster)
       throws IOException, InterruptedException {
-    try (ShardedServers cluster = new ShardedServers(nodes)) {
-      return ShardGrowth.grow(cluster, effort);
+    cluster.awaitRest();
+    Map<Integer, List<Integer>> led = new TreeMap<>();
+    for (int slice = 0; slice < SLICES; slice++) {
+      led.computeIfAbsent(cluster.leaderOf(slice), _ -> new ArrayList<>()).add(slice);
     }
+    List<Load> loads = new ArrayList<>();
+    led.forEach(
+        (node, slices) -> loads.add(new Load(node, slices, CONNECTIONS_OF_SLICE * slices.size())));
+    return loads;
+  }
+
+  private static Step measure(ShardedServers cluster, int shards, Effort effort)
+      throws IOException, InterruptedException {
+    List<Load> loads = loadsAtLeaders(cluster);
+    var _ = cluster.run("GET", loads, 1);
+    var _ = cluster.run("PUT", loads, effort.choose(3, 1));
+    Result puts = cluster.run("PUT", loads, effort.choose(4, 2));
+    Result gets = cluster.run("GET", loads, effort.choose(2, 1));
+    return new Step(shards, puts, gets);
   }
 }

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.DoubleSummaryStatistics;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,28 +36,18 @@ final class ShardedServers implements AutoCloseable {
   record Load(int node, List<Integer> slices, int connections) {}
 
   /** The result of loads that ran at the same time. */
-  record Result(
-      double perSecond,
-      double cpuMicros,
-      double busiestNodeMicros,
-      double commandsPerEntry,
-      RequestCost cost) {}
+  record Result(double perSecond, double cpuMicros, double commandsPerEntry, RequestCost cost) {}
 
-  ShardedServers(int nodes) throws IOException {
+  ShardedServers() throws IOException {
     folder = WorkFolder.create("shards");
-    servers = new RaftServers(folder.path(), nodes);
+    servers = new RaftServers(folder.path(), Servers.NODES);
   }
 
   /**
    * Starts the nodes, and fills this number of slices. Replicas and leaders stay where they are.
    */
   void start(int slices) throws IOException, InterruptedException {
-    start(slices, Duration.ZERO);
-  }
-
-  /** Starts likewise, but lets each node pass on a leadership at this interval. */
-  void start(int slices, Duration balanceLeadersEvery) throws IOException, InterruptedException {
-    // On a few cores, the optimising compilers of seven JVMs would work for longer than the run.
+    // On a few cores, the optimising compilers would work for longer than the run.
     servers.start(
         Map.of(
             "KVSTORE_OPTS",
@@ -66,7 +55,7 @@ final class ShardedServers implements AutoCloseable {
             "RAFTKV_SHARDS__BALANCE_EVERY",
             "0s",
             "RAFTKV_SHARDS__BALANCE_LEADERS_EVERY",
-            balanceLeadersEvery.toSeconds() + "s"));
+            "0s"));
     for (int first = 0; first < slices * KEYS; first += BATCH) {
       var _ =
           send(
@@ -149,7 +138,7 @@ final class ShardedServers implements AutoCloseable {
   /** Runs the loads at the same time. Fails if a request fails, since failures would look fast. */
   Result run(String kind, List<Load> loads, int seconds) throws IOException, InterruptedException {
     Shared countedBefore = counters();
-    List<Duration> before = servers.cpuByNode();
+    Duration before = servers.cpu();
     List<Generated> all = new ArrayList<>();
     try (ExecutorService threads = Executors.newCachedThreadPool()) {
       for (Future<Generated> one :
@@ -164,17 +153,12 @@ final class ShardedServers implements AutoCloseable {
     if (all.stream().anyMatch(one -> one.failed() > 0)) {
       throw new IllegalStateException(kind + " requests have failed: " + all);
     }
-    List<Duration> after = servers.cpuByNode();
+    Duration used = servers.cpu().minus(before);
     Shared counted = counters().since(countedBefore);
     double requests = all.stream().mapToDouble(Generated::requests).sum();
-    DoubleSummaryStatistics micros =
-        IntStream.range(0, after.size())
-            .mapToDouble(node -> after.get(node).minus(before.get(node)).toNanos() / 1e3 / requests)
-            .summaryStatistics();
     return new Result(
         all.stream().mapToDouble(one -> one.requests() / one.seconds()).sum(),
-        micros.getSum(),
-        micros.getMax(),
+        used.toNanos() / 1e3 / requests,
         kind.equals("GET") ? Double.NaN : counted.commandsPerEntry(),
         counted.perRequest(requests));
   }
