@@ -48,6 +48,15 @@ final class SnapshotPolicy {
    */
   private static final double JITTER = 0.2;
 
+  /** The age of the newest snapshot from which a cheap one is due, although the log is short. */
+  private static final long OLD_SECONDS = 60;
+
+  /** A snapshot is cheap if the log weighs this many times as much. */
+  private static final int LOG_PER_CHEAP_SNAPSHOT = 4;
+
+  /** The size below which a snapshot gets no cheaper. */
+  private static final long SNAPSHOT_BYTES_MIN = 512 << 10;
+
   private final IntSupplier parts;
   private final DoubleSupplier random;
   private double factor; // of the current interval
@@ -127,11 +136,27 @@ final class SnapshotPolicy {
     return hasManyWrites() || isLogLong() || hasManyNewValues();
   }
 
+  /**
+   * Returns whether a small store has been written for a while. Its log would take many minutes to
+   * make a snapshot due, and then take longer to replay than all the rest of a start.
+   *
+   * @param seconds the time since the last snapshot began, or since the start
+   */
+  boolean isDueAfter(long seconds) {
+    return every == 0
+        && (double) seconds >= factor * OLD_SECONDS
+        && weight() >= LOG_PER_CHEAP_SNAPSHOT * Math.max(SNAPSHOT_BYTES_MIN, newestBytes);
+  }
+
+  private long weight() {
+    return logBytesSince + ENTRY_BYTES * entriesSince;
+  }
+
   private boolean hasManyWrites() {
     boolean isEnough =
         every > 0
             ? writesSince >= every
-            : (double) (logBytesSince + ENTRY_BYTES * entriesSince)
+            : (double) weight()
                 >= factor * (double) Math.max(PART_BYTES_MIN, SHORT_LOG_BYTES / parts.getAsInt());
     return isEnough && (isWorthwhile() || valueBytesSince >= worthwhileValueBytes());
   }

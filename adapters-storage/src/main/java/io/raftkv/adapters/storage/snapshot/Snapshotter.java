@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
@@ -42,6 +43,7 @@ public final class Snapshotter {
   private final List<CompletableFuture<SnapshotReply>> waiting = new ArrayList<>();
   private List<CompletableFuture<SnapshotReply>> currentCallers = List.of();
   private @Nullable Snapshot newest; // used by the executor's thread only
+  private long startedNanos = System.nanoTime(); // of the last snapshot
   private boolean hasUnusedFiles;
   private boolean running;
   private volatile boolean closing;
@@ -96,9 +98,15 @@ public final class Snapshotter {
   /** Counts applied writes and their bytes in the log, and starts a snapshot if it is due. */
   public void applied(long writes, long logBytes) {
     policy.applied(Long.signum(logBytes), writes, logBytes);
-    if (!running && (policy.isDue() || hasUnusedFiles)) {
+    if (!running && (policy.isDue() || hasUnusedFiles || isDueByAge())) {
       startSnapshot();
     }
+  }
+
+  /** A history in the heap begins at the older snapshot after a start, so it needs rare ones. */
+  private boolean isDueByAge() {
+    return snapshots.values().keepsHistory()
+        && policy.isDueAfter(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startedNanos));
   }
 
   /**
@@ -164,6 +172,7 @@ public final class Snapshotter {
 
   private void startSnapshot() {
     policy.snapshotStarted();
+    startedNanos = System.nanoTime();
     hasUnusedFiles = false;
     List<CompletableFuture<SnapshotReply>> callers = List.copyOf(waiting);
     currentCallers = callers;

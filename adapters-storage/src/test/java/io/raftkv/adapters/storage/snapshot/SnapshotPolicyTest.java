@@ -96,6 +96,33 @@ final class SnapshotPolicyTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "a small store, 0, 0, 0.5, 60, 400, true",
+    "too early, 0, 0, 0.5, 59, 9000, false",
+    "a short interval, 0, 0, 0, 49, 400, true",
+    "a long interval, 0, 0, 1, 71, 400, false",
+    "few entries, 0, 0, 0.5, 86400, 300, false",
+    "a larger snapshot, 0, 5, 0.5, 86400, 3300, false",
+    "a log that pays for it, 0, 5, 0.5, 60, 3400, true",
+    "a count, 10000, 0, 0.5, 86400, 9000, false"
+  })
+  void aCheapSnapshotIsDueAfterAMinute(
+      String name,
+      int every,
+      int snapshotMib,
+      double random,
+      int seconds,
+      int entries,
+      boolean isDue) {
+    SnapshotPolicy tested = new SnapshotPolicy(every, () -> 1, () -> 0, () -> random);
+    tested.newestHas(snapshotMib * MIB, 0);
+    tested.applied(entries, entries, entries * 100L);
+    assertEquals(isDue, tested.isDueAfter(seconds), name);
+    tested.snapshotStarted();
+    assertFalse(tested.isDueAfter(seconds), "no entry has followed");
+  }
+
   @Test
   void aBurstLastsWhileLargeValuesComeAndCausesOneSnapshot() {
     write(40, 99);
