@@ -264,7 +264,8 @@ public sealed interface Command {
 
     @Override
     public int keysWritten() {
-      return Math.min(keysAtMost, KeyRange.ESTIMATED_KEYS);
+      boolean areKeys = ranges.stream().allMatch(range -> range.soleKey() != null);
+      return Math.min(keysAtMost, areKeys ? ranges.size() : KeyRange.ESTIMATED_KEYS);
     }
 
     @Override
