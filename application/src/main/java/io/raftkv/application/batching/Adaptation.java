@@ -16,6 +16,8 @@ public enum Adaptation {
   DELAYED_COMMIT,
   /** The next segment of a standalone server's log is not filled with zeros. */
   SPARSE_SEGMENT,
+  /** A small store has begun a snapshot after a minute, although its log is short. */
+  EARLY_SNAPSHOT,
   /** Events for many watches wait for further ones. */
   DELAYED_EVENTS,
   /** A message of a watch stream waits for further ones. */

@@ -1,5 +1,8 @@
 package io.raftkv.adapters.storage.snapshot;
 
+import io.raftkv.application.batching.Adaptation;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
@@ -48,7 +51,7 @@ final class SnapshotPolicy {
    */
   private static final double JITTER = 0.2;
 
-  /** The age of the newest snapshot from which a cheap one is due, although the log is short. */
+  /** The time after the last snapshot, or after the start, from which a cheap one is due. */
   private static final long OLD_SECONDS = 60;
 
   /** A snapshot is cheap if the log weighs this many times as much. */
@@ -57,7 +60,10 @@ final class SnapshotPolicy {
   /** The size below which a snapshot gets no cheaper. */
   private static final long SNAPSHOT_BYTES_MIN = 512 << 10;
 
-  private final IntSupplier parts;
+  private final IntSupplier groups;
+  private final BooleanSupplier keepsHistory;
+  private final LongSupplier nanos;
+  private long startedNanos; // of the current interval
   private final DoubleSupplier random;
   private double factor; // of the current interval
   private final LongSupplier addedValueBytes;
@@ -76,14 +82,24 @@ final class SnapshotPolicy {
    *
    * @param every the number of writes after which a snapshot is due, if it is worthwhile; 0 to go
    *     by the size of the log
-   * @param parts supplies the number of such stretches of log that a start of the node replays
+   * @param groups supplies the number of groups on this node, which share that size
+   * @param keepsHistory tells whether the history is in files. A history in the heap begins at the
+   *     older snapshot, so a start replays two intervals, and short intervals would cut it.
    * @param addedValueBytes supplies the bytes that this process has written to value files
    * @param random supplies numbers from 0 to 1; unused if {@code every} is set
    */
   SnapshotPolicy(
-      long every, IntSupplier parts, LongSupplier addedValueBytes, DoubleSupplier random) {
+      long every,
+      IntSupplier groups,
+      BooleanSupplier keepsHistory,
+      LongSupplier addedValueBytes,
+      DoubleSupplier random,
+      LongSupplier nanos) {
     this.every = every;
-    this.parts = parts;
+    this.groups = groups;
+    this.keepsHistory = keepsHistory;
+    this.nanos = nanos;
+    startedNanos = nanos.getAsLong();
     this.addedValueBytes = addedValueBytes;
     this.random = random;
     drawFactor();
@@ -124,6 +140,10 @@ final class SnapshotPolicy {
   }
 
   void snapshotStarted() {
+    if (isDueByAge()) {
+      Adaptation.EARLY_SNAPSHOT.note();
+    }
+    startedNanos = nanos.getAsLong();
     drawFactor();
     entriesSince = 0;
     writesSince = 0;
@@ -133,19 +153,19 @@ final class SnapshotPolicy {
   }
 
   boolean isDue() {
-    return hasManyWrites() || isLogLong() || hasManyNewValues();
+    return hasManyWrites() || isLogLong() || hasManyNewValues() || isDueByAge();
   }
 
   /**
    * Returns whether a small store has been written for a while. Its log would take many minutes to
-   * make a snapshot due, and then take longer to replay than all the rest of a start.
-   *
-   * @param seconds the time since the last snapshot began, or since the start
+   * make a snapshot due, and a start would have to replay all of it.
    */
-  boolean isDueAfter(long seconds) {
+  private boolean isDueByAge() {
     return every == 0
-        && (double) seconds >= factor * OLD_SECONDS
-        && weight() >= LOG_PER_CHEAP_SNAPSHOT * Math.max(SNAPSHOT_BYTES_MIN, newestBytes);
+        && keepsHistory.getAsBoolean()
+        && weight() >= LOG_PER_CHEAP_SNAPSHOT * Math.max(SNAPSHOT_BYTES_MIN, newestBytes)
+        && (double) TimeUnit.NANOSECONDS.toSeconds(nanos.getAsLong() - startedNanos)
+            >= factor * OLD_SECONDS;
   }
 
   private long weight() {
@@ -153,11 +173,12 @@ final class SnapshotPolicy {
   }
 
   private boolean hasManyWrites() {
+    int parts = groups.getAsInt() * (keepsHistory.getAsBoolean() ? 1 : 2);
     boolean isEnough =
         every > 0
             ? writesSince >= every
             : (double) weight()
-                >= factor * (double) Math.max(PART_BYTES_MIN, SHORT_LOG_BYTES / parts.getAsInt());
+                >= factor * (double) Math.max(PART_BYTES_MIN, SHORT_LOG_BYTES / parts);
     return isEnough && (isWorthwhile() || valueBytesSince >= worthwhileValueBytes());
   }
 

@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
@@ -43,7 +42,6 @@ public final class Snapshotter {
   private final List<CompletableFuture<SnapshotReply>> waiting = new ArrayList<>();
   private List<CompletableFuture<SnapshotReply>> currentCallers = List.of();
   private @Nullable Snapshot newest; // used by the executor's thread only
-  private long startedNanos = System.nanoTime(); // of the last snapshot
   private boolean hasUnusedFiles;
   private boolean running;
   private volatile boolean closing;
@@ -82,13 +80,14 @@ public final class Snapshotter {
       Runnable whenEnded) {
     this.snapshots = snapshots;
     this.log = log;
-    // Without a history in files, a start also replays the log between the two snapshots.
     policy =
         new SnapshotPolicy(
             every,
-            () -> groups.getAsInt() * (snapshots.values().keepsHistory() ? 1 : 2),
+            groups,
+            () -> snapshots.values().keepsHistory(),
             () -> snapshots.values().addedBytes(),
-            Math::random);
+            Math::random,
+            System::nanoTime);
     this.observer = observer;
     this.state = state;
     this.executor = executor;
@@ -98,15 +97,9 @@ public final class Snapshotter {
   /** Counts applied writes and their bytes in the log, and starts a snapshot if it is due. */
   public void applied(long writes, long logBytes) {
     policy.applied(Long.signum(logBytes), writes, logBytes);
-    if (!running && (policy.isDue() || hasUnusedFiles || isDueByAge())) {
+    if (!running && (policy.isDue() || hasUnusedFiles)) {
       startSnapshot();
     }
-  }
-
-  /** A history in the heap begins at the older snapshot after a start, so it needs rare ones. */
-  private boolean isDueByAge() {
-    return snapshots.values().keepsHistory()
-        && policy.isDueAfter(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startedNanos));
   }
 
   /**
@@ -172,7 +165,6 @@ public final class Snapshotter {
 
   private void startSnapshot() {
     policy.snapshotStarted();
-    startedNanos = System.nanoTime();
     hasUnusedFiles = false;
     List<CompletableFuture<SnapshotReply>> callers = List.copyOf(waiting);
     currentCallers = callers;

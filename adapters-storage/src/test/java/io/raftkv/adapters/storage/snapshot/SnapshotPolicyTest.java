@@ -4,8 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.application.batching.Adaptation;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.DoubleSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -14,8 +17,14 @@ final class SnapshotPolicyTest {
   private static final long MIB = 1 << 20;
 
   private long valueBytes;
-  private final SnapshotPolicy policy =
-      new SnapshotPolicy(10_000, () -> 1, () -> valueBytes, () -> 0);
+  private long nanos = 123_456_789_000L;
+  private boolean keepsHistory = true;
+  private final SnapshotPolicy policy = policy(10_000, 1, () -> 0);
+
+  private SnapshotPolicy policy(long every, int groups, DoubleSupplier random) {
+    return new SnapshotPolicy(
+        every, () -> groups, () -> keepsHistory, () -> valueBytes, random, () -> nanos);
+  }
 
   private void write(int large, int small) {
     for (int i = 0; i < large; i++) {
@@ -60,12 +69,12 @@ final class SnapshotPolicyTest {
   void theSizeOfTheLogDecidesUnlessACountIsSet(
       String name,
       int every,
-      int parts,
+      int groups,
       int diskMib,
       int snapshotMib,
       int entryBytes,
       int expected) {
-    SnapshotPolicy tested = new SnapshotPolicy(every, () -> parts, () -> 0, () -> 0.5);
+    SnapshotPolicy tested = policy(every, groups, () -> 0.5);
     tested.diskHas(diskMib * MIB);
     tested.newestHas(snapshotMib * MIB, 0);
     for (int round = 0; round < 2; round++) {
@@ -84,7 +93,7 @@ final class SnapshotPolicyTest {
   @CsvSource({"0, 52, 77, 64", "400, 80, 120, 100"})
   void eachIntervalHasItsOwnLength(int snapshotMib, int first, int second, int third) {
     Iterator<Double> numbers = List.of(0.0, 1.0, 0.5, 0.5).iterator();
-    SnapshotPolicy tested = new SnapshotPolicy(0, () -> 1, () -> 0, numbers::next);
+    SnapshotPolicy tested = policy(0, 1, numbers::next);
     tested.newestHas(snapshotMib * MIB, 0);
     for (int expected : List.of(first, second, third)) {
       int mebibytes = 0;
@@ -115,12 +124,28 @@ final class SnapshotPolicyTest {
       int seconds,
       int entries,
       boolean isDue) {
-    SnapshotPolicy tested = new SnapshotPolicy(every, () -> 1, () -> 0, () -> random);
+    SnapshotPolicy tested = policy(every, 1, () -> random);
     tested.newestHas(snapshotMib * MIB, 0);
     tested.applied(entries, entries, entries * 100L);
-    assertEquals(isDue, tested.isDueAfter(seconds), name);
+    nanos += TimeUnit.SECONDS.toNanos(seconds);
+    assertEquals(isDue, tested.isDue(), name);
+
+    long counted = Adaptation.EARLY_SNAPSHOT.count();
     tested.snapshotStarted();
-    assertFalse(tested.isDueAfter(seconds), "no entry has followed");
+    assertTrue(!isDue || Adaptation.EARLY_SNAPSHOT.count() > counted);
+    tested.applied(entries, entries, entries * 100L);
+    assertFalse(tested.isDue(), "the minute has begun anew");
+  }
+
+  @Test
+  void aHistoryInTheHeapHalvesTheIntervalAndGetsNoSnapshotByAge() {
+    keepsHistory = false;
+    SnapshotPolicy tested = policy(0, 1, () -> 0.5);
+    nanos += TimeUnit.DAYS.toNanos(1);
+    tested.applied(0, 1, 31 * MIB);
+    assertFalse(tested.isDue());
+    tested.applied(0, 1, MIB);
+    assertTrue(tested.isDue());
   }
 
   @Test
