@@ -1,8 +1,10 @@
 package io.raftkv.application.shard.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyInt;
 import static org.mockito.ArgumentMatchers.anyLong;
@@ -90,6 +92,20 @@ final class ReplicaHostTest {
     host(1).reconcile();
     verify(factory).create(1, MEMBERS, 1);
     assertEquals(List.of("INFO opened shard 1"), lines);
+  }
+
+  @Test
+  void onlyAMapThatHasCaughtUpShowsThatThereAreNoShards() {
+    when(first.readGate().hasCaughtUp()).thenReturn(false);
+    mapHas();
+    ReplicaHost host = host(1);
+    host.reconcile();
+    assertFalse(host.hasNoShards());
+    when(first.readGate().hasCaughtUp()).thenReturn(true);
+    host.reconcile();
+    assertTrue(host.hasNoShards());
+    mapHas(NEW);
+    assertFalse(host.hasNoShards());
   }
 
   @Test
