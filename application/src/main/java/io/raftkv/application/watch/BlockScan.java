@@ -44,11 +44,11 @@ final class BlockScan {
   private @Nullable SharedSteps result;
 
   /**
-   * The likeness of scans that lets the earliest of them read for all.
+   * The key that scans have in common if the earliest of them can read for all.
    *
    * @param withinRevision their start; null if each begins with a whole revision
    */
-  private record Likeness(
+  private record ScanKey(
       List<KeyRange> ranges, Set<KeyChange.Kind> kinds, @Nullable Position withinRevision) {}
 
   /** A watch's wish for its changes from a start, up to the revision {@code upTo} at most. */
@@ -77,15 +77,15 @@ final class BlockScan {
    * @param bytesMax the same for all distinct steps together
    */
   static List<Optional<Cursor>> read(List<Request> requests, long bytes, long bytesMax) {
-    Map<Likeness, BlockScan> earliest = new LinkedHashMap<>();
+    Map<ScanKey, BlockScan> earliest = new LinkedHashMap<>();
     Set<List<KeyRange>> needed = new HashSet<>();
     List<BlockScan> scans = new ArrayList<>();
     for (Request one : requests) {
       Position within = one.start().offset() == 0 ? null : one.start();
-      Likeness likeness = new Likeness(one.filter().ranges(), one.filter().query().kinds(), within);
-      scans.add(earliest.computeIfAbsent(likeness, _ -> new BlockScan(one)));
+      ScanKey key = new ScanKey(one.filter().ranges(), one.filter().query().kinds(), within);
+      scans.add(earliest.computeIfAbsent(key, _ -> new BlockScan(one)));
       if (one.client().equals(requests.getFirst().client())) {
-        needed.add(likeness.ranges());
+        needed.add(key.ranges());
       }
     }
     advance(List.copyOf(earliest.values()), needed, bytes, bytesMax);
