@@ -37,8 +37,15 @@ public final class ShardGoals {
       table.row("… requests/s", many.perSecond(), none.perSecond());
       table.row("… commands per entry", many.commandsPerEntry(), none.commandsPerEntry());
       many.cost().addTo(table, none.cost());
+      Step half = steps.get(1);
       table.row(
-          "get, CPU µs", steps.getLast().gets().cpuMicros(), steps.getFirst().gets().cpuMicros());
+          "put with " + half.shards() + " shards, CPU µs",
+          half.puts().cpuMicros(),
+          none.cpuMicros());
+      table.row(
+          "get with " + SLICES + " shards, CPU µs",
+          steps.getLast().gets().cpuMicros(),
+          steps.getFirst().gets().cpuMicros());
     }
     List<Idle> idle = table.attempt("idle shards", List.of(), () -> ManyShards.measure(effort));
     if (!idle.isEmpty()) {
