@@ -41,6 +41,18 @@ final class PeerClocks {
    * clocks are known.
    */
   @Nullable Offset ofMajority(Collection<String> voters, Offset own) {
+    List<Offset> walls = walls(voters, own);
+    int majority = voters.size() / 2 + 1;
+    return walls.size() < majority ? null : bounds(walls, majority);
+  }
+
+  /** Returns the same for a majority of the known clocks, of which there must be one. */
+  Offset ofKnown(Collection<String> voters, Offset own) {
+    List<Offset> walls = walls(voters, own);
+    return bounds(walls, walls.size() / 2 + 1);
+  }
+
+  private List<Offset> walls(Collection<String> voters, Offset own) {
     List<Offset> walls = new ArrayList<>();
     for (String voter : voters) {
       Reading reading = readings.get(voter);
@@ -50,10 +62,10 @@ final class PeerClocks {
         walls.add(reading.wall());
       }
     }
-    int majority = voters.size() / 2 + 1;
-    if (walls.size() < majority) {
-      return null;
-    }
+    return walls;
+  }
+
+  private static Offset bounds(List<Offset> walls, int majority) {
     long[] least = walls.stream().mapToLong(Offset::least).sorted().toArray();
     long[] most = walls.stream().mapToLong(Offset::most).sorted().toArray();
     return new Offset(least[walls.size() - majority], most[majority - 1]);

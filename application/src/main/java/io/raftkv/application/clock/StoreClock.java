@@ -236,7 +236,9 @@ public final class StoreClock implements InstantSource {
       Offset majority = peers.ofMajority(names, own);
       lastMajority = majority;
       if (!isSettled) {
-        start(own, majority, peers.storeTimes(names), log);
+        // An empty log contradicts no clock, and has nothing that a late one could end.
+        Offset clocks = majority != null && log == 0 ? peers.ofKnown(names, own) : majority;
+        start(own, clocks, peers.storeTimes(names), log);
       } else if (majority != null) {
         approach(majority.nearest(course.offset()), peers.storeTimes(names));
       }

@@ -198,6 +198,18 @@ final class StoreClockTest {
 
   @ParameterizedTest
   @ValueSource(longs = {MINUTE, -MINUTE, DAY, -DAY, TEN_YEARS, -TEN_YEARS})
+  void twoClocksOutvoteAThirdInANewClusterWithMembersDown(long error) {
+    voters = List.of("n1", "n2", "n3", "n4", "n5");
+    log = 0;
+    start("n1", error);
+    start("n2", 0);
+    start("n3", 0);
+    run(SECOND);
+    assertAllAhead(0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {MINUTE, -MINUTE, DAY, -DAY, TEN_YEARS, -TEN_YEARS})
   void oneWrongClockNeverMovesAClusterWithAMemberDown(long error) {
     startThree();
     running.remove("n3");
