@@ -130,7 +130,8 @@ final class EmbeddedRaftKvIT {
 
   @Test
   void neitherAnEndNorAFailedStartLeavesThreadsPortsOrFiles() throws Exception {
-    Set<Thread> before = Thread.getAllStackTraces().keySet();
+    Set<Thread> before = new HashSet<>(Thread.getAllStackTraces().keySet());
+    before.removeIf(thread -> thread.getName().startsWith("raftkv-")); // left by other tests
     EmbeddedRaftKv.Builder builder = EmbeddedRaftKv.builder().nodes(3);
     EmbeddedRaftKv store = builder.start();
     try (store) {

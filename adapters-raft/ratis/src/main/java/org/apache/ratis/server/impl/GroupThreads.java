@@ -26,7 +26,7 @@ public final class GroupThreads {
 
   private static final Executor SHARED =
       new ThreadPoolExecutor(
-          1,
+          0,
           Integer.MAX_VALUE,
           IDLE_SECONDS,
           TimeUnit.SECONDS,
@@ -35,6 +35,9 @@ public final class GroupThreads {
 
   static {
     TIMER.setRemoveOnCancelPolicy(true);
+    // No thread may outlive the last node of an embedding process.
+    TIMER.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
+    TIMER.allowCoreThreadTimeOut(true);
   }
 
   private GroupThreads() {}
