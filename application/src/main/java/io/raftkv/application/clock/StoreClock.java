@@ -236,23 +236,24 @@ public final class StoreClock implements InstantSource {
       Offset majority = peers.ofMajority(names, own);
       lastMajority = majority;
       if (!isSettled) {
-        // An empty log contradicts no clock, and has nothing that a late one could end.
-        Offset clocks = majority != null && log == 0 ? peers.ofKnown(names, own) : majority;
-        start(own, clocks, peers.storeTimes(names), log);
+        start(names, own, majority, log);
       } else if (majority != null) {
         approach(majority.nearest(course.offset()), peers.storeTimes(names));
       }
     }
   }
 
-  private void start(Offset own, @Nullable Offset majority, List<Offset> running, long log) {
+  private void start(List<String> names, Offset own, @Nullable Offset majority, long log) {
+    List<Offset> running = peers.storeTimes(names);
     long now = elapsedMicros();
     long offset = own.nearest(course.offset());
     long ofLog = Math.max(0, log) * 1_000 - now;
     if (!running.isEmpty()) {
       offset = running.stream().min(Comparator.comparingLong(Offset::most)).get().nearest(offset);
     } else if (majority != null) {
-      offset = Math.max(ofLog, firstOffset(majority, offset, ofLog));
+      // An empty log has no deadlines that a wrong clock could end, so fewer clocks may decide.
+      Offset clocks = log == 0 ? peers.ofKnown(names, own) : majority;
+      offset = Math.max(ofLog, firstOffset(clocks, offset, ofLog));
     }
     if (Math.abs(offset - course.offset()) > TOLERANCE_MICROS) {
       steadyFromMicros = now + micros(IN_FLIGHT);
@@ -269,11 +270,11 @@ public final class StoreClock implements InstantSource {
    * Chooses among clocks that may disagree while a member is down. The earliest time ends nothing
    * early, unless the log proves that clock wrong.
    */
-  private static long firstOffset(Offset majority, long own, long ofLog) {
-    if (majority.most() - majority.least() <= TOLERANCE_MICROS) {
-      return majority.nearest(own);
+  private static long firstOffset(Offset clocks, long own, long ofLog) {
+    if (clocks.most() - clocks.least() <= TOLERANCE_MICROS) {
+      return clocks.nearest(own);
     }
-    return majority.least() < ofLog - APART_MICROS ? majority.most() : majority.least();
+    return clocks.least() < ofLog - APART_MICROS ? clocks.most() : clocks.least();
   }
 
   /**
