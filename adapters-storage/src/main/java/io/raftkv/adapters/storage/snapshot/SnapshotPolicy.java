@@ -140,7 +140,7 @@ final class SnapshotPolicy {
   }
 
   void snapshotStarted() {
-    if (isDueByAge()) {
+    if (isDueByAge() && !isDueBySize()) {
       Adaptation.EARLY_SNAPSHOT.note();
     }
     startedNanos = nanos.getAsLong();
@@ -153,7 +153,11 @@ final class SnapshotPolicy {
   }
 
   boolean isDue() {
-    return hasManyWrites() || isLogLong() || hasManyNewValues() || isDueByAge();
+    return isDueBySize() || isDueByAge();
+  }
+
+  private boolean isDueBySize() {
+    return hasManyWrites() || isLogLong() || hasManyNewValues();
   }
 
   /**

@@ -10,9 +10,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Isolated // the count of early snapshots is the process's
 final class SnapshotPolicyTest {
   private static final long MIB = 1 << 20;
 
@@ -132,9 +134,21 @@ final class SnapshotPolicyTest {
 
     long counted = Adaptation.EARLY_SNAPSHOT.count();
     tested.snapshotStarted();
-    assertTrue(!isDue || Adaptation.EARLY_SNAPSHOT.count() > counted);
+    assertEquals(counted + (isDue ? 1 : 0), Adaptation.EARLY_SNAPSHOT.count());
     tested.applied(entries, entries, entries * 100L);
     assertFalse(tested.isDue(), "the minute has begun anew");
+  }
+
+  @Test
+  void aSnapshotThatALongLogMakesDueIsNotCountedAsEarly() {
+    SnapshotPolicy tested = policy(0, 1, () -> 0.5);
+    tested.applied(20_000, 20_000, MIB);
+    assertTrue(tested.isDue());
+    nanos += TimeUnit.MINUTES.toNanos(2);
+
+    long counted = Adaptation.EARLY_SNAPSHOT.count();
+    tested.snapshotStarted();
+    assertEquals(counted, Adaptation.EARLY_SNAPSHOT.count());
   }
 
   @Test
