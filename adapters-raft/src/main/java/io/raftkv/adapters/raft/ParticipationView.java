@@ -53,7 +53,7 @@ final class ParticipationView {
         refusal == null && identity.hasJoined() && (replica == null || !replica.isOpen()),
         leaderCommitIndex(),
         divergence.mismatches(),
-        clock.aheadMillis(),
+        clock.settledAheadMillis(),
         reports.reachability().cannotCallLeader());
   }
 

@@ -182,6 +182,11 @@ public final class StoreClock implements InstantSource {
     return -readWall().excessOf(course.offsetAt(elapsedMicros())) / 1_000;
   }
 
+  /** Returns the same for alarms; 0 until the time is settled, since it may be a wrong clock's. */
+  public long settledAheadMillis() {
+    return isSettled ? aheadMillis() : 0;
+  }
+
   /** Returns the monotonic time for {@link #compare}. */
   public long nanoTime() {
     return nanoTime.getAsLong();

@@ -70,7 +70,7 @@ public final class StandaloneReplication implements Replication {
 
   @Override
   public Participation participation() {
-    long ahead = clock instanceof StoreClock own ? own.aheadMillis() : 0;
+    long ahead = clock instanceof StoreClock own ? own.settledAheadMillis() : 0;
     return new Participation(
         false, null, log.unavailableReason() == Refusal.LOG_FAILED, false, 0, 0, ahead, false);
   }

@@ -149,6 +149,22 @@ final class StoreClockTest {
   }
 
   @Test
+  void noClockIsBlamedBeforeTheTimeIsSettled() {
+    voters = List.of("n1", "n2", "n3", "n4", "n5");
+    log = StoreClock.UNKNOWN;
+    Machine wrong = start("n1", -HOUR);
+    Machine right = start("n2", 0);
+    start("n3", 0);
+    run(SECOND);
+    assertEquals(0, right.clock.settledAheadMillis());
+
+    log = 0;
+    run(SECOND);
+    assertEquals(0, right.clock.settledAheadMillis());
+    assertEquals((double) -HOUR, (double) wrong.clock.settledAheadMillis(), 1);
+  }
+
+  @Test
   void aServerNeverStartsBeforeItsLog() {
     Machine alone = start("n1", -2 * DAY);
     assertTrue(alone.clock.settle());
