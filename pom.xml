@@ -21,7 +21,7 @@
     <module>application/testkit</module>
     <module>application/time</module>
     <module>application/formats</module>
-    <module>bootstrap/trust</module>
+    <module>application/trust</module>
     <module>adapters-grpc/protocol</module>
     <module>adapters-grpc</module>
     <module>adapters-grpc/client</module>
@@ -32,7 +32,7 @@
     <module>adapters-raft</module>
     <module>adapters-grpc/protocol/etcd</module>
     <module>adapters-grpc/etcd</module>
-    <module>adapters-storage/bolt</module>
+    <module>bootstrap/bolt</module>
     <module>adapters-storage/keys</module>
     <module>adapters-storage/backup</module>
     <module>bootstrap/terminal</module>
@@ -42,7 +42,7 @@
     <module>bootstrap/tools</module>
     <module>bootstrap</module>
     <module>bootstrap/embedded</module>
-    <module>adapters-grpc/client/spring</module>
+    <module>bootstrap/spring</module>
     <module>bootstrap/benchmarks</module>
     <module>deploy/operator</module>
     <module>deploy/operator/tests</module>

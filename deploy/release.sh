@@ -20,7 +20,7 @@ mkdir -p "$out"
 
 echo "Building $version+$(.mvn/commit), with sources, Javadoc and the SBOM"
 $MVN -q deploy cyclonedx:makeAggregateBom -Dmaven.test.skip -Drelease.directory="$out" -am \
-  -pl adapters-grpc/client/spring,adapters-grpc/client/testing,application/testkit,bootstrap/embedded,deploy/operator
+  -pl bootstrap/spring,adapters-grpc/client/testing,application/testkit,bootstrap/embedded,deploy/operator
 
 echo "Packing the archives, the packages and the chart, for several minutes"
 pack() { tar -C "$(dirname "$1")" --owner=0 --group=0 -czf "$out/$2" "$(basename "$1")"; }

@@ -39,7 +39,7 @@ final class PublicApi {
   private static final List<String> MODULES =
       List.of(
           "adapters-grpc/client",
-          "adapters-grpc/client/spring",
+          "bootstrap/spring",
           "adapters-grpc/client/testing",
           "adapters-grpc/protocol",
           "adapters-grpc/protocol/etcd",

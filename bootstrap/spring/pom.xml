@@ -5,7 +5,7 @@
     <groupId>io.raftkv</groupId>
     <artifactId>raftkv</artifactId>
     <version>1.2.0</version>
-    <relativePath>../../../pom.xml</relativePath>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>raftkv-spring-boot-starter</artifactId>
   <name>RaftKV starter for Spring Boot</name>

@@ -45,7 +45,7 @@ final class EmbeddedRecipeTest {
 
   @Test
   void theManualHasThisRecipe() throws IOException {
-    String manual = Files.readString(Path.of("../../../docs/spring.md"));
+    String manual = Files.readString(Path.of("../../docs/spring.md"));
     String recipe = manual.substring(manual.indexOf("@ExtendWith"), manual.lastIndexOf("```"));
     String source =
         Files.readString(Path.of("src/test/java/io/raftkv/client/spring/EmbeddedRecipeTest.java"));
