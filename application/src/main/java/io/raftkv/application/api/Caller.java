@@ -1,6 +1,5 @@
 package io.raftkv.application.api;
 
-import io.raftkv.application.api.auth.AccessControl;
 import io.raftkv.domain.access.AuthContext;
 import io.raftkv.domain.access.Principal;
 import io.raftkv.domain.access.Rights;
@@ -8,7 +7,7 @@ import io.raftkv.domain.key.Key;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sender of a request. {@link AccessControl} creates callers. An adapter creates a {@link Peer}
+ * The sender of a request. Authentication creates callers. An adapter creates a {@link Peer}
  * itself, after it has checked the cluster's token.
  */
 public sealed interface Caller {

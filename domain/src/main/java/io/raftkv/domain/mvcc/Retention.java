@@ -1,14 +1,12 @@
 package io.raftkv.domain.mvcc;
 
-import io.raftkv.domain.snapshot.StateImage;
-
 /**
  * The limits for the MVCC history. The oldest history is dropped as soon as one limit is exceeded.
  *
  * @param revisions the number of past revisions that can be read
  * @param bytes the approximate memory for superseded versions
- * @param imageBytes the approximate memory for superseded versions while a {@link StateImage} needs
- *     them; beyond it the image becomes void
+ * @param imageBytes the approximate memory for superseded versions while an image of the state
+ *     needs them; beyond it the image becomes void
  * @param blockBytes what the history's blocks may count as. It exceeds {@code bytes} while the
  *     node's keys and its other groups leave room
  */
