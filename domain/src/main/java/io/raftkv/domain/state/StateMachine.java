@@ -4,15 +4,11 @@ import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.AccessRefusal;
 import io.raftkv.domain.access.AuthContext;
 import io.raftkv.domain.access.AuthState;
-import io.raftkv.domain.access.Decision;
 import io.raftkv.domain.access.Denial;
-import io.raftkv.domain.access.Principal;
-import io.raftkv.domain.access.Resolution;
 import io.raftkv.domain.changelog.ChangeCursor;
 import io.raftkv.domain.changelog.ChangeEvent;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
-import io.raftkv.domain.command.CommandPolicy;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.TwoPhaseCommand;
@@ -27,7 +23,6 @@ import io.raftkv.domain.history.HistoryPacker;
 import io.raftkv.domain.history.HistoryRepair;
 import io.raftkv.domain.history.PastKeys;
 import io.raftkv.domain.key.Key;
-import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.lease.LeaseTable;
@@ -35,7 +30,6 @@ import io.raftkv.domain.mvcc.DeadlineIndex;
 import io.raftkv.domain.mvcc.KeyCounter;
 import io.raftkv.domain.mvcc.KeySpace;
 import io.raftkv.domain.mvcc.MemoryEstimate;
-import io.raftkv.domain.mvcc.NeededValues;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.mvcc.ValueStore;
 import io.raftkv.domain.mvcc.VersionedValue;
@@ -207,15 +201,7 @@ public final class StateMachine {
     if (isLoading) {
       return false;
     }
-    BiConsumer<Key, VersionedValue> stored =
-        (key, version) -> {
-          if (version instanceof VersionedValue.Stored inFile) {
-            visitor.accept(key, inFile);
-          }
-        };
-    KeyApplier current = keys;
-    current.keySpace().forEachVersion(stored); // first, since values pass from here to the changes
-    current.history().forEachVersion(stored);
+    ValueLookup.forEachStoredVersion(keys, visitor);
     return true;
   }
 
@@ -224,37 +210,14 @@ public final class StateMachine {
    * names. Returns null if this state does not have it. May wait for the disk.
    */
   public @Nullable Value valueOf(Key key, long modRevision) {
-    if (modRevision == HistoryRepair.OF_BLOCK) {
-      return historyRepair().copy(key);
-    }
-    VersionedValue newest = keySpace().newest(key);
-    VersionedValue version = newest == null ? null : newest.at(modRevision);
-    if (version == null || version.modRevision() != modRevision) {
-      PastKeys past = past();
-      version = past.get(key, modRevision);
-      if (version == null) { // the key may have come from another group
-        version = past.get(key, past.floor(List.of(KeyRange.of(key))));
-      }
-    }
-    return version == null || version.isTombstone() || version.modRevision() != modRevision
-        ? null
-        : version.value();
+    return ValueLookup.valueOf(keys, key, modRevision);
   }
 
   /**
    * Returns the values on disk that the batch may read if it is applied next. Apply thread only.
    */
   public List<StoredValue> neededValues(CommandBatch batch) {
-    return storesValues()
-        ? NeededValues.of(
-            batch,
-            keySpace(),
-            id ->
-                leases().firstKeyOutside(id, ownership.ownedRanges()) == null
-                    ? List.of()
-                    : leases().keys(id),
-            ownership::owns)
-        : List.of();
+    return storesValues() ? ValueLookup.neededValues(keys, batch) : List.of();
   }
 
   /** Returns the approximate memory of the remembered requests, in bytes. */
@@ -410,7 +373,7 @@ public final class StateMachine {
     List<Outcome> outcomes = new ArrayList<>(commands.size());
     for (Command command : commands) {
       keys.beginCommand(command);
-      outcomes.add(isAnonymous(command) ? DENIED_ANONYMOUS : apply(command));
+      outcomes.add(SenderCheck.isAnonymous(command, authState) ? DENIED_ANONYMOUS : apply(command));
       keys.endCommand(entry, clientTable.nowMillis());
     }
     keys.journal().endEntry(entry, clientTable.nowMillis());
@@ -607,9 +570,9 @@ public final class StateMachine {
   /** Returns why a client's command would be denied now, or null if it would not. */
   public @Nullable Denial authorize(Command command) {
     if (command instanceof Command.Authenticated authenticated) {
-      return denial(authenticated, view.clockMillis());
+      return SenderCheck.denial(authenticated, authState, leases(), view.clockMillis());
     }
-    return isAnonymous(command) ? Denial.NO_CREDENTIAL : null;
+    return SenderCheck.isAnonymous(command, authState) ? Denial.NO_CREDENTIAL : null;
   }
 
   private Outcome apply(ShardCommand step) {
@@ -628,7 +591,7 @@ public final class StateMachine {
   }
 
   private Outcome applyAuthenticated(Command.Authenticated authenticated) {
-    Denial denial = denial(authenticated, clientTable.nowMillis());
+    Denial denial = SenderCheck.denial(authenticated, authState, leases(), clientTable.nowMillis());
     if (denial != null) {
       return new Outcome.Denied(denial);
     }
@@ -637,49 +600,6 @@ public final class StateMachine {
       case Command.ChangeAccess(AccessChange change) -> changeAccess(change, true);
       case Command other -> apply(other);
     };
-  }
-
-  /**
-   * Returns whether the command comes from a client without a credential, although authentication
-   * is enabled. The command was then proposed before its node knew of that.
-   */
-  private boolean isAnonymous(Command command) {
-    return authState.isAuthEnabled()
-        && CommandPolicy.needsSender(command)
-        && !(command instanceof Command.ChangeAccess(AccessChange.EnableAuth _)
-            && authState.lacksTokenSecret());
-  }
-
-  /**
-   * Returns why the sender may not have the command applied, or null if it may. The decision from
-   * when the command was accepted stands while the auth state is unchanged. A change of the auth
-   * state itself is always checked again, and so is a revocation, since the keys of the lease may
-   * have changed.
-   */
-  private @Nullable Denial denial(Command.Authenticated authenticated, long nowMillis) {
-    if (authenticated.authContext().authRevision() == authState.revision()
-        && !(authenticated.command() instanceof Command.ChangeAccess)
-        && !(authenticated.command() instanceof Command.RevokeLease)) {
-      return null;
-    }
-    return switch (authState.resolve(authenticated.authContext().actor(), nowMillis)) {
-      case Resolution.Rejected(Denial why) -> why;
-      case Resolution.Known(Principal caller)
-          when leases().revokesForeign(authenticated.command(), caller) ->
-          Denial.SCOPE;
-      case Resolution.Known(Principal caller) ->
-          CommandPolicy.decide(
-                      caller, authenticated.command(), authState, id -> forbiddenKey(id, caller))
-                  instanceof Decision.Denied(Denial why)
-              ? why
-              : null;
-    };
-  }
-
-  /** Returns a key of the lease that the caller may not delete, if any. No other key matters. */
-  private List<Key> forbiddenKey(long lease, Principal caller) {
-    Key key = leases().firstKeyOutside(lease, caller.rights().writable());
-    return key == null ? List.of() : List.of(key);
   }
 
   private Outcome bumpRevision(long above) {
