@@ -13,13 +13,11 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.zip.CRC32C;
-import java.util.zip.CheckedOutputStream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.raftlog.segmented.SegmentRecords;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,7 +102,7 @@ public final class LogRewrite {
       if (!written.equals(entries)) {
         throw new IOException(temporary + " holds other entries than were written");
       }
-      Files.move(temporary, segment.file(), StandardCopyOption.ATOMIC_MOVE);
+      DurableFiles.rename(temporary, segment.file());
     } finally {
       Files.deleteIfExists(temporary);
     }
@@ -127,11 +125,9 @@ public final class LogRewrite {
       DataOutputStream out =
           new DataOutputStream(
               new BufferedOutputStream(Channels.newOutputStream(file), BUFFER_BYTES));
-      out.write(LogScan.HEADER);
+      out.write(SegmentRecords.header());
       for (LogEntryProto entry : entries) {
-        CRC32C crc = new CRC32C();
-        entry.writeDelimitedTo(new CheckedOutputStream(out, crc));
-        out.writeInt((int) crc.getValue());
+        SegmentRecords.write(entry, out);
       }
       if (torn != null) {
         try (InputStream old = Files.newInputStream(torn.file())) {

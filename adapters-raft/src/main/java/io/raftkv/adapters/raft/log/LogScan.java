@@ -4,15 +4,12 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
-import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
-import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.server.raftlog.segmented.SegmentRecords;
+import org.apache.ratis.server.raftlog.segmented.SegmentRecords.Entry;
 import org.apache.ratis.util.FileUtils;
 import org.jspecify.annotations.Nullable;
 
@@ -26,14 +23,7 @@ import org.jspecify.annotations.Nullable;
  * segment and no sound entry follows. Any other bad entry is damage.
  */
 public final class LogScan {
-  static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.UTF_8);
-
-  /** A limit above the size of any entry. A greater length is not the start of an entry. */
-  private static final int ENTRY_BYTES_MAX = 128 << 20;
-
-  private static final int CRC_BYTES = 4;
-  private static final byte TERM_FIELD = 0x08;
-
+  private static final byte[] HEADER = SegmentRecords.header();
   private static final Inspector NO_VISITOR = _ -> {};
 
   private final Path folder;
@@ -222,7 +212,7 @@ public final class LogScan {
     LogPosition lastReadable() {
       LogPosition last = LogPosition.NONE;
       for (int at = 0; at < bytes.limit(); ) {
-        Entry entry = mayBeginEntry(at) ? entryAt(at) : null;
+        Entry entry = SegmentRecords.mayBeginAt(bytes, at) ? entryAt(at) : null;
         if (entry != null) {
           last = last.orLater(new LogPosition(entry.proto().getTerm(), entry.proto().getIndex()));
         }
@@ -248,7 +238,7 @@ public final class LogScan {
         return damaged(position, "the entry there is damaged");
       }
       for (int at = position + 1; at < bytes.limit(); at++) {
-        Entry entry = mayBeginEntry(at) ? entryAt(at) : null;
+        Entry entry = SegmentRecords.mayBeginAt(bytes, at) ? entryAt(at) : null;
         if (entry != null && entry.proto().getIndex() > next) {
           return damaged(
               position,
@@ -271,53 +261,8 @@ public final class LogScan {
       return true;
     }
 
-    /**
-     * Returns whether an entry may begin here: a length, then the tag of a term. This is cheaper
-     * than a checksum.
-     */
-    private boolean mayBeginEntry(int at) {
-      int position = at;
-      while (position < bytes.limit() && position < at + 5 && bytes.get(position) < 0) {
-        position++;
-      }
-      return position + 1 < bytes.limit() && bytes.get(position + 1) == TERM_FIELD;
-    }
-
-    private record Entry(LogEntryProto proto, int end) {}
-
     private @Nullable Entry entryAt(int start) {
-      int length = 0;
-      int position = start;
-      for (int shift = 0; ; shift += 7) {
-        if (position >= bytes.limit() || shift > 28) {
-          return null;
-        }
-        byte part = bytes.get(position++);
-        length |= (part & 0x7F) << shift;
-        if (part >= 0) {
-          break;
-        }
-      }
-      if (length <= 0
-          || length > ENTRY_BYTES_MAX
-          || length > bytes.limit() - position - CRC_BYTES) {
-        return null;
-      }
-      CRC32C crc = new CRC32C();
-      crc.update(bytes.slice(start, position + length - start));
-      if ((int) crc.getValue() != bytes.getInt(position + length)) {
-        return null;
-      }
-      try {
-        CodedInputStream in =
-            UnsafeByteOperations.unsafeWrap(bytes.slice(position, length)).newCodedInput();
-        in.enableAliasing(visitor instanceof Inspector);
-        LogEntryProto entry = LogEntryProto.parser().parseFrom(in);
-        in.checkLastTagWas(0);
-        return new Entry(entry, position + length + CRC_BYTES);
-      } catch (InvalidProtocolBufferException e) {
-        return null;
-      }
+      return SegmentRecords.at(bytes, start, visitor instanceof Inspector).orElse(null);
     }
   }
 

@@ -28,7 +28,7 @@ public final class DurableFiles {
   }
 
   /**
-   * Renames a file or folder atomically within its folder, and then syncs that folder. The caller
+   * Renames a file or folder atomically, and then syncs the folder of its new name. The caller
    * syncs the content first.
    */
   public static void rename(Path from, Path to) throws IOException {

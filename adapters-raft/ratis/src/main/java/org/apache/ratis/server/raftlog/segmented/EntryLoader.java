@@ -1,14 +1,11 @@
 package org.apache.ratis.server.raftlog.segmented;
 
 import java.io.BufferedInputStream;
-import java.io.DataInputStream;
 import java.io.File;
 import java.io.FileInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.zip.CRC32C;
-import java.util.zip.CheckedInputStream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
 
@@ -32,7 +29,7 @@ final class EntryLoader extends LogSegment.LogEntryLoader {
   public LogEntryProto load(LogSegment.LogRecord wanted) throws IOException {
     try (InputStream file = open()) {
       file.skipNBytes(wanted.getOffset());
-      var in = new CheckedInputStream(new BufferedInputStream(file), new CRC32C());
+      InputStream in = new BufferedInputStream(file);
       LogEntryProto entry = read(in, wanted);
       for (long index = entry.getIndex() + 1; ; index++) {
         LogSegment.LogRecord next = segment.getLogRecord(index);
@@ -46,16 +43,11 @@ final class EntryLoader extends LogSegment.LogEntryLoader {
     }
   }
 
-  private LogEntryProto read(CheckedInputStream in, LogSegment.LogRecord record)
-      throws IOException {
-    in.getChecksum().reset();
-    LogEntryProto entry = LogEntryProto.parseDelimitedFrom(in);
-    int checksum = (int) in.getChecksum().getValue();
-    if (checksum != new DataInputStream(in).readInt()
-        || !record.getTermIndex().equals(TermIndex.valueOf(entry))) {
-      throw new IOException(segment.getFile() + " is damaged at byte " + record.getOffset());
-    }
-    return entry;
+  private LogEntryProto read(InputStream in, LogSegment.LogRecord record) throws IOException {
+    return SegmentRecords.read(in)
+        .filter(entry -> record.getTermIndex().equals(TermIndex.valueOf(entry)))
+        .orElseThrow(
+            () -> new IOException(segment.getFile() + " is damaged at byte " + record.getOffset()));
   }
 
   /** Opens the file. It gets its new name some time after the segment was closed or cut. */

@@ -12,7 +12,6 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.metrics.SegmentedRaftLogMetrics;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
-import org.apache.ratis.thirdparty.com.google.protobuf.ExtensionRegistryLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.SizeInBytes;
 
@@ -57,9 +56,7 @@ final class SegmentIndexes {
       in.enableAliasing(true);
       in.skipRawBytes(SegmentedRaftLogFormat.getHeaderLength());
       for (long index = range.getStartIndex(); index <= range.getEndIndex(); index++) {
-        LogEntryProto entry =
-            in.readMessage(LogEntryProto.parser(), ExtensionRegistryLite.getEmptyRegistry());
-        in.skipRawBytes(Integer.BYTES);
+        LogEntryProto entry = SegmentRecords.readUnchecked(in);
         segment.append(false, entry, LogSegment.Op.LOAD_SEGMENT_FILE, true);
         if (!entry.hasStateMachineLogEntry()) { // Ratis keeps these beyond the mapping's end
           withoutBatch.add(LogEntryProto.parseFrom(entry.toByteArray()));
