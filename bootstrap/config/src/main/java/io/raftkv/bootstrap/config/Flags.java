@@ -13,11 +13,35 @@ import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParseResult;
 
 /** The parser of the server's command line, and its help. */
 final class Flags {
   private static final int WIDTH = 100;
+
+  /** The settings that most servers need, which the help shows first. */
+  private static final List<String> EVERYDAY =
+      List.of(
+          "storage.data_dir",
+          "server.http_addr",
+          "server.grpc_addr",
+          "etcd.addr",
+          "raft.enabled",
+          "raft.node_id",
+          "raft.raft_addr",
+          "raft.initial_cluster",
+          "raft.join_addr",
+          "raft.cluster_token",
+          "auth.enabled",
+          "auth.jwt_secret",
+          "auth.admin_password",
+          "tls.enabled",
+          "tls.cert_file",
+          "tls.key_file",
+          "tls.ca_file",
+          "backup.to",
+          "observability.log_level");
 
   private final CommandSpec spec;
 
@@ -222,6 +246,26 @@ final class Flags {
   }
 
   String help() {
-    return new CommandLine(spec).getUsageMessage(Ansi.OFF);
+    List<OptionSpec> everyday =
+        EVERYDAY.stream().map(name -> spec.findOption("--" + name.replace('_', '-'))).toList();
+    List<OptionSpec> others =
+        Settings.all().stream()
+            .filter(setting -> !EVERYDAY.contains(setting.name()))
+            .map(setting -> spec.findOption("--" + setting.flag()))
+            .toList();
+    List<OptionSpec> general = new ArrayList<>(spec.options());
+    general.removeAll(everyday);
+    general.removeAll(others);
+    CommandLine line = new CommandLine(spec);
+    line.getHelpSectionMap()
+        .put(
+            UsageMessageSpec.SECTION_KEY_OPTION_LIST,
+            help ->
+                help.optionListExcludingGroups(general)
+                    + "\nEveryday settings:\n"
+                    + help.optionListExcludingGroups(everyday)
+                    + "\nAll other settings:\n"
+                    + help.optionListExcludingGroups(others));
+    return line.getUsageMessage(Ansi.OFF);
   }
 }

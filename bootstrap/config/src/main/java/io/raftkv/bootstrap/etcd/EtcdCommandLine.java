@@ -30,8 +30,18 @@ public record EtcdCommandLine(
       Starts RaftKV with the flags, ETCD_ variables or configuration file of etcd 3.4 to 3.7.
       The log names those that have no effect. A flag refuses the start if it is unsafe to
       ignore. --print-config prints the resulting settings, and RAFTKV_ variables set others.
-      See docs/etcd-replacement.md. The flags:
+      See docs/etcd-replacement.md.
 
+      Everyday flags:
+        --name NAME                         this member's name
+        --data-dir PATH                     the directory for its data
+        --listen-client-urls URLS           where it listens for clients
+        --advertise-client-urls URLS        where clients reach it
+        --listen-peer-urls URLS             where it listens for other members
+        --initial-advertise-peer-urls URLS  where other members reach it
+        --initial-cluster NAME=URL,...      all members of a new cluster
+
+      All flags:
       """;
 
   /** Creates a result without flags of etcd. */

@@ -303,6 +303,18 @@ final class ConfigSourceTest {
   }
 
   @Test
+  void helpBeginsWithTheEverydaySettings() {
+    String help = print("--help");
+    String first = help.substring(0, help.indexOf("All other settings:"));
+    for (String flag :
+        List.of("--config", "--storage.data-dir", "--raft.initial-cluster", "--backup.to")) {
+      assertTrue(first.contains(flag + "="), flag);
+      assertFalse(help.substring(first.length()).contains(flag + "="), flag);
+    }
+    assertTrue(first.lines().count() < 80, first);
+  }
+
+  @Test
   void thePrintedConfigurationCanBeLoaded() throws IOException {
     String printed =
         print("--print-config", "--cache.max-size=7", "--storage.data-dir", "C:\\\"d\" # x");

@@ -172,7 +172,9 @@ public final class KvCli {
                 "2:bad command line, or a bad file that it names",
                 "3:no server answered",
                 "4:not authorised"));
-    return new CommandLine(spec);
+    CommandLine root = new CommandLine(spec);
+    Subcommands.arrangeHelp(root);
+    return root;
   }
 
   private CommandLine configured(CommandLine line) {

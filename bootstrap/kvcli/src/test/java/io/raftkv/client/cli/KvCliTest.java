@@ -255,6 +255,17 @@ final class KvCliTest {
   }
 
   @Test
+  void theHelpBeginsWithTheEverydayCommands() {
+    String help = cli("--help").out();
+    String first = help.substring(0, help.indexOf("Keys:"));
+    for (String command : List.of("get", "put", "watch", "undo", "backup")) {
+      assertTrue(first.contains("\n  " + command + " "), first);
+    }
+    assertTrue(help.indexOf("\n  apikey ") < help.indexOf("Options, before"), help);
+    assertTrue(cli("user", "--help").out().contains("Commands:"));
+  }
+
+  @Test
   void everyCommandPrintsItsHelp() {
     Ended ended = cli("put", "--help");
     assertEquals(0, ended.code());

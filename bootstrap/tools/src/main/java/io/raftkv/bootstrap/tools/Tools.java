@@ -92,9 +92,10 @@ public final class Tools {
     CommandLine line =
         new CommandLine(this)
             .addSubcommand(new InitCommand(context, InstantSource.system()))
-            .addSubcommand(new VerifyCommand(context))
-            .addSubcommand(new RestoreCommand(context))
+            .addSubcommand(new DoctorCommand(context))
             .addSubcommand(BackupsCommand.line(context))
+            .addSubcommand(new RestoreCommand(context))
+            .addSubcommand(new VerifyCommand(context))
             .addSubcommand(new ExportCommand(context, InstantSource.system()))
             .addSubcommand(new BackupUsageCommand(context))
             .addSubcommand(new DrillCommand(context, servers))
@@ -102,8 +103,7 @@ public final class Tools {
             .addSubcommand(new MigrateCommand(context))
             .addSubcommand(new RecoverCommand(context))
             .addSubcommand(new ConvertCommand(context))
-            .addSubcommand(new CheckEtcdCommand(context))
-            .addSubcommand(new DoctorCommand(context));
+            .addSubcommand(new CheckEtcdCommand(context));
     help(line);
     line.setCaseInsensitiveEnumValuesAllowed(true);
     line.setExpandAtFiles(false); // a path may begin with @
