@@ -102,6 +102,17 @@ public sealed interface Admission {
               && admissionControl.missingSetting(Action.READ_KEYS) == null);
     }
 
+    /**
+     * Returns whether the caller may see hashes of the state, which would help to guess values. An
+     * anonymous caller may not while unapplied entries might enable authentication.
+     */
+    public boolean seesStateHash() {
+      return reachesAllKeys()
+          && (!(caller instanceof Caller.Unchecked)
+              || admissionControl.access().confirm(caller, Action.READ_SHARDS)
+                  instanceof AuthReply.Admitted);
+    }
+
     /** Returns what the caller may do, in terms of the keys of its {@link #store}. */
     public Rights rights() {
       return Namespace.of(caller.root()).toCaller(caller.rights());

@@ -64,7 +64,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     Leadership leadership = caller.statusFilter().of(useCases.cluster().leadership());
     NodeStatus.NotReady notReady = useCases.node().status().notReady();
     NodeCondition condition = caller.statusFilter().of(useCases.node().condition());
-    boolean showsHash = caller.reachesAllKeys();
+    boolean showsHash = caller.seesStateHash();
     StatusResponse.Builder status = StatusResponse.newBuilder();
     if (condition != null) {
       status.setCondition(condition(condition, showsHash));
@@ -119,7 +119,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
   @Override
   public void listMembers(ListMembersRequest request, StreamObserver<ListMembersResponse> client) {
     // Read here, because the reply comes on another thread, which has no context.
-    boolean showsHash = AuthInterceptor.ADMISSION.get().reachesAllKeys();
+    boolean showsHash = AuthInterceptor.ADMISSION.get().seesStateHash();
     UnaryResponder.call(
         client,
         () ->

@@ -185,6 +185,11 @@ public final class HttpCall {
     return admission == null || admission.reachesAllKeys();
   }
 
+  /** Returns whether the caller may see hashes of the state. */
+  public boolean seesStateHash() {
+    return admission == null || admission.seesStateHash();
+  }
+
   /** Returns a view of the store that is limited to the caller's keys. */
   public KeyValueStore store() {
     return admission().store();

@@ -101,4 +101,10 @@ final class RateLimitTest {
     assertEquals(200, http.call("POST", "/leases/7/renew", HttpTestCase.NO_BODY).status());
     assertEquals(429, get("/leases/7").status());
   }
+
+  @Test
+  void aWalkOfAllKeysIsLimited() throws IOException {
+    waitNanos.set(1);
+    assertEquals(429, get("/usage").status());
+  }
 }

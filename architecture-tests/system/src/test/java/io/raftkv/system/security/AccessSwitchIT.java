@@ -147,6 +147,7 @@ final class AccessSwitchIT {
             node.client().get("/admin/top"),
             node.client().get("/cluster/shards"),
             node.client().post("/admin/debug?seconds=0", ""));
+    NodeResponse stats = node.client().get("/stats");
     for (ClusterNode other : cluster.nodes()) {
       if (!other.equals(node)) {
         other.restart();
@@ -159,6 +160,7 @@ final class AccessSwitchIT {
           () -> one.client().get("/ready").status() == 200);
     }
     responses.forEach(response -> assertEquals(expected, response.status(), response::toString));
+    assertEquals(expected == 200, stats.body().contains("state_hash"), stats::toString);
   }
 
   @Test

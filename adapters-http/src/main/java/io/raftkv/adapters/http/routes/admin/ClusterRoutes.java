@@ -39,7 +39,7 @@ public final class ClusterRoutes {
                         json.writeStringField("commit", condition.commit());
                       }
                       json.writeNumberField("term", condition.term());
-                      ConditionJson.write(json, condition, call.reachesAllKeys());
+                      ConditionJson.write(json, condition, call.seesStateHash());
                     }
                     json.writeEndObject();
                   }
@@ -101,7 +101,7 @@ public final class ClusterRoutes {
           json.writeNumberField("leadership_changes", leadership.leaderChanges());
           NodeCondition condition = statusFilter.of(node.condition());
           if (condition != null) {
-            ConditionJson.write(json, condition, call.reachesAllKeys());
+            ConditionJson.write(json, condition, call.seesStateHash());
           }
         });
   }

@@ -173,7 +173,7 @@ public final class NodeRoutes {
           }
           writeRevision(json, statistics.revision());
           json.writeNumberField("applied_index", statistics.appliedIndex());
-          if (call.reachesAllKeys()) { // it would help to guess hidden values
+          if (call.seesStateHash()) {
             json.writeStringField("state_hash", statistics.stateHash());
           }
           writeHistory(json, reach);

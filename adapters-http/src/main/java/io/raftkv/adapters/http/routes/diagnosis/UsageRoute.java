@@ -49,7 +49,6 @@ public final class UsageRoute {
 
   public static Route route() {
     return Route.at("/usage")
-        .vital()
         .longLived()
         .on(
             Methods.GET,
