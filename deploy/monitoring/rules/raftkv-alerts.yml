@@ -445,7 +445,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $value }} shards of {{ $labels.job }} have no leader"
-          description: "Their keys cannot be read or written. Start the nodes that kvcli shard list marks as silent."
+          description: "Their keys cannot be read or written. Start the nodes that kvcli shard list marks as silent. If they run, their logs say why they cannot open the shard."
           runbook_url: docs/runbook.md#shardnoleader
 
       - alert: ShardReplicasMissing

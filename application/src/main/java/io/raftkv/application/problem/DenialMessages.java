@@ -17,7 +17,7 @@ public final class DenialMessages {
       case ROLE -> "your role is not enough for this";
       case SCOPE -> "a key is outside the prefixes that you may reach";
       case OWNER -> "it belongs to somebody else";
-      case ABOVE_OWN -> "its role or its scopes are above your own";
+      case ABOVE_OWN -> "its role, its scopes or its lifetime are above your own";
     };
   }
 }

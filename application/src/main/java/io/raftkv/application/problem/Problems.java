@@ -68,7 +68,7 @@ public final class Problems {
       case UPGRADING ->
           unavailable(
               "upgrading",
-              "some nodes run a version that does not know this write; upgrade all, then retry");
+              "some nodes run a version that does not know this write, or have never started; start or upgrade all, then retry");
       case TOO_LARGE ->
           new Problem(
               Kind.TOO_LARGE,
@@ -78,7 +78,7 @@ public final class Problems {
       case MOVED ->
           unavailable(
               "keys_moving",
-              "the keys are moving to another shard, or wait for a transaction; retry");
+              "the keys are moving to another shard, wait for a transaction, or no node has their shard open; retry, and if it lasts, see kvcli shard list and the nodes' logs");
       case NOT_PRIMARY ->
           unavailable(
               "standby",

@@ -64,7 +64,7 @@ public final class ConnectionMonitor {
   /**
    * Adds a listener to the monitor.
    *
-   * @param name the listener's label in the metrics: http, grpc or peer
+   * @param name the listener's label in the metrics: http, grpc, etcd or peer
    */
   public void add(String name, ConnectionLimit limit) {
     listeners.add(new Listener(name, limit));

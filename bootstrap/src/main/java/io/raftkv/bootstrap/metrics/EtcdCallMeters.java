@@ -77,6 +77,13 @@ final class EtcdCallMeters implements GrpcObserver {
     next.call(method, code, nanos);
   }
 
+  /** Leaves out the timer, whose quantiles a flood of refusals would lower while calls are slow. */
+  @Override
+  public void refusedUnread(String method, String code) {
+    metersOf(method).count(code);
+    next.refusedUnread(method, code);
+  }
+
   @Override
   public void received(int bytes) {
     received.increment(bytes);
@@ -126,8 +133,12 @@ final class EtcdCallMeters implements GrpcObserver {
           .register(registry);
     }
 
-    void ended(String code, long nanos) {
+    void count(String code) {
       handled.computeIfAbsent(code, this::register).increment();
+    }
+
+    void ended(String code, long nanos) {
+      count(code);
       if (isTimed) {
         Timer timer = duration;
         if (timer == null) { // two threads get the same timer from the registry

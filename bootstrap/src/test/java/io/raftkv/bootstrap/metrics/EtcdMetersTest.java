@@ -65,6 +65,16 @@ final class EtcdMetersTest {
   }
 
   @Test
+  void anEarlyRefusalIsCountedButIsNoQuickCall() {
+    GrpcObserver calls = meters.calls((_, _, _) -> {});
+    calls.serves("/a.B/Put", "UNARY");
+    calls.refusedUnread("/a.B/Put", "UNAVAILABLE");
+    assertShown(
+        "grpc_server_handled_total{grpc_code=\"Unavailable\",grpc_method=\"Put\",grpc_service=\"a.B\",grpc_type=\"unary\"} 1.0");
+    assertFalse(meters.scrape().contains("handling_seconds_count"));
+  }
+
+  @Test
   void aWriteIsPendingUntilItFailsButAReadIsNeither() {
     MeteredStore store = new MeteredStore(new UnusedStore(), MetricsRegistry.registry());
     meters.bind(store);

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses a connection's lasting excess by its HTTP/2 headers, before gRPC builds calls for it.
- * Those calls would be most of the cost of a refusal. Other connections are not touched.
+ * Those calls would be much of the cost of a refusal. Other connections are not touched.
  * Thread-safe.
  */
 final class EarlyRefusals {
@@ -198,7 +198,7 @@ final class EarlyRefusals {
       }
       hasRefused = true;
       observer.started(earlier.method());
-      observer.call(earlier.method(), code, 0);
+      observer.refusedUnread(earlier.method(), code);
       // Netty flushes once it has read the socket.
       var _ =
           http2.encoder().writeHeaders(context, stream, response, 0, true, context.newPromise());

@@ -12,6 +12,11 @@ public interface GrpcObserver {
    */
   void call(String method, String code, long nanos);
 
+  /** Reports a call that was refused by its headers alone, and so has no duration. */
+  default void refusedUnread(String method, String code) {
+    call(method, code, 0);
+  }
+
   /**
    * Reports a method of the server, before any call.
    *
