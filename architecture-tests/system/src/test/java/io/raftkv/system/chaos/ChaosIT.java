@@ -15,6 +15,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.ResourceAccessMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Causes random faults in a cluster while clients send requests to all nodes. The responses must be
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * faults and requests of an earlier run, but not their timing. {@code
  * -Draftkv.chaos.faults=DAMAGE_END,KILL_ALL} allows only these faults.
  */
+@ResourceLock(value = NetworkNamespaces.LOCK, mode = ResourceAccessMode.READ)
 final class ChaosIT {
   private final long seconds = Long.getLong("raftkv.chaos.seconds", 40);
   private final long seed = Long.getLong("raftkv.chaos.seed", System.nanoTime());

@@ -22,11 +22,14 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.ResourceAccessMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * One short case each of partition, failover, upgrade and access, on three nodes. Every run of CI
  * includes them, which {@code RunReport} checks. The longer tests of these subjects are in slices.
  */
+@ResourceLock(value = NetworkNamespaces.LOCK, mode = ResourceAccessMode.READ)
 final class GuaranteesIT {
   private static final String ELECTIONS = "--raft.election-timeout=1s";
   private static final String ADMIN_KEY = "rftkv_of-the-configuration-4711";
@@ -72,7 +75,7 @@ final class GuaranteesIT {
   @Test
   @Timeout(value = 30, unit = TimeUnit.MINUTES) // may include the build
   void anUpgradeFromTheLastReleaseLosesNoWrite() throws Exception {
-    Path earlier = EarlierBuild.of(EarlierBuild.lastRelease());
+    Path earlier = EarlierBuild.of(EarlierBuild.chosen());
     ClusterProcesses cluster = clusters.open(new Loopback(), ELECTIONS);
     for (int i = 0; i < 3; i++) {
       cluster.add().install(earlier);

@@ -20,11 +20,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.ResourceAccessMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Tests three nodes that are cut off from each other, while clients reach all of them. Each test
  * begins with healthy nodes. Skipped if network namespaces are not available.
  */
+@ResourceLock(value = NetworkNamespaces.LOCK, mode = ResourceAccessMode.READ)
 final class PartitionIT {
   private static final Duration DEADLINE = Duration.ofSeconds(3);
   private static final Duration HEALING = Duration.ofSeconds(20);

@@ -295,7 +295,8 @@ final class Browser implements AutoCloseable {
 
   /** Repeats the step until it succeeds, because the page may still be changing. */
   private <T> T until(String what, Supplier<T> step) {
-    return wait.withMessage(() -> "cannot " + what + " in: " + text()).until(_ -> step.get());
+    return wait.withMessage(() -> "cannot " + what + " in: " + text() + "\nIts log: " + log())
+        .until(_ -> step.get());
   }
 
   /** Types into the element that has the focus. */
@@ -378,11 +379,15 @@ final class Browser implements AutoCloseable {
   /** Checks that the page's content security policy blocked nothing, and that no script failed. */
   void assertNoErrors() {
     List<String> errors =
-        driver.manage().logs().get(LogType.BROWSER).getAll().stream()
-            .map(LogEntry::getMessage)
-            .filter(message -> !message.contains(FAILED_REQUEST))
-            .toList();
+        log().stream().filter(message -> !message.contains(FAILED_REQUEST)).toList();
     assertEquals(List.of(), errors);
+  }
+
+  /** Returns the browser's messages since the last call. */
+  private List<String> log() {
+    return driver.manage().logs().get(LogType.BROWSER).getAll().stream()
+        .map(LogEntry::getMessage)
+        .toList();
   }
 
   @Override

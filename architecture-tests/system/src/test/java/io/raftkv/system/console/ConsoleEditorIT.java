@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.system.harness.InProcessServer;
 import io.raftkv.system.harness.ServerClient;
+import io.raftkv.system.network.NetworkNamespaces;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -21,9 +22,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.openqa.selenium.Keys;
 
 /** Edits keys in the web console. Neither other clients' writes nor typed text may be lost. */
+@ResourceLock(NetworkNamespaces.LOCK)
 final class ConsoleEditorIT {
   @TempDir static Path folder;
   private static Browser browser;

@@ -8,6 +8,7 @@ import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.system.harness.Await;
 import io.raftkv.system.harness.InProcessServer;
 import io.raftkv.system.harness.ServerClient;
+import io.raftkv.system.network.NetworkNamespaces;
 import io.raftkv.testkit.LoopbackPort;
 import java.io.IOException;
 import java.net.URI;
@@ -24,9 +25,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.openqa.selenium.Keys;
 
 /** Uses the web console in a browser, on a follower of a cluster that requires credentials. */
+@ResourceLock(NetworkNamespaces.LOCK)
 final class ConsoleIT {
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
   private static final List<InProcessServer> NODES = new ArrayList<>();

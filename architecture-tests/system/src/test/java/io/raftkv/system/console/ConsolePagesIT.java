@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.system.harness.InProcessServer;
 import io.raftkv.system.harness.KvCliProcess;
 import io.raftkv.system.harness.ServerClient;
+import io.raftkv.system.network.NetworkNamespaces;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,8 +22,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Uses the web console's pages for locks, leases and named roles, and its export and import. */
+@ResourceLock(NetworkNamespaces.LOCK)
 final class ConsolePagesIT {
   private static final String MARKUP = "<img src=x onerror=alert(1)>";
   private static final String MARKUP_IN_PATH = "%3Cimg%20src=x%20onerror=alert(1)%3E";

@@ -24,6 +24,13 @@ import java.util.concurrent.atomic.AtomicInteger;
  * process left behind.
  */
 public final class NetworkNamespaces implements NodeNetwork {
+  /**
+   * The name of a resource lock. Opening and closing a network changes this machine's addresses, at
+   * which Chromium cancels its waiting requests ({@code ERR_NETWORK_CHANGED}). So a test class that
+   * uses namespaces shares this lock, and one that uses a browser takes it alone.
+   */
+  public static final String LOCK = "the machine's addresses";
+
   private static final String MARK = "rkv";
   private static final int HTTP_PORT = 8080;
   private static final int GRPC_PORT = 9090;

@@ -16,8 +16,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.ResourceAccessMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Tests {@link NetworkNamespaces} with standalone servers: only the intended packets are lost. */
+@ResourceLock(value = NetworkNamespaces.LOCK, mode = ResourceAccessMode.READ)
 final class NetworkNamespacesIT {
   private static final String CONNECTED = "connected";
   private static final String SILENCE = "silence";

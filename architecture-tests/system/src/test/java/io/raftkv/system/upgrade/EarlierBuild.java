@@ -10,9 +10,10 @@ import java.nio.file.Path;
 public final class EarlierBuild {
   private EarlierBuild() {}
 
-  /** Returns the commit of the last release. */
-  public static String lastRelease() throws IOException {
-    return Files.readString(Path.of("../../.mvn/released")).strip();
+  /** Returns the commit that {@code raftkv.upgrade.from} names; by default the last release. */
+  public static String chosen() throws IOException {
+    return System.getProperty(
+        "raftkv.upgrade.from", Files.readString(Path.of("../../.mvn/released")).strip());
   }
 
   /** Returns the folder of the commit's distribution. */

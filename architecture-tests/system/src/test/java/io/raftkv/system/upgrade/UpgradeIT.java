@@ -49,7 +49,7 @@ class UpgradeIT {
   private int serial;
 
   String from() throws IOException {
-    return System.getProperty("raftkv.upgrade.from", EarlierBuild.lastRelease());
+    return EarlierBuild.chosen();
   }
 
   @Test
