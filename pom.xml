@@ -101,17 +101,17 @@
     <maven.compiler.release>25</maven.compiler.release>
 
     <!-- Libraries. Versions are the newest stable ones on Maven Central, unless a comment gives a reason. -->
-    <archunit.version>1.5.0</archunit.version>
-    <!-- The newest version whose PEM part is on Maven Central. -->
-    <ayza.version>10.0.3</ayza.version>
+    <archunit.version>1.5.1</archunit.version>
+    <ayza.version>10.1.2</ayza.version>
     <axe-core.version>4.11.1</axe-core.version>
     <aws.version>2.59.7</aws.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <bucket4j.version>8.19.0</bucket4j.version>
+    <bucket4j.version>8.21.0</bucket4j.version>
     <aircompressor.version>3.8</aircompressor.version>
     <caffeine.version>3.3.1</caffeine.version>
     <dagger.version>2.60.1</dagger.version>
     <grpc.version>1.86.0</grpc.version>
+    <gson.version>2.15.0</gson.version>
     <helm-java.version>0.0.21</helm-java.version>
     <jackson.version>2.23.1</jackson.version>
     <jagged.version>0.4.0</jagged.version>
@@ -130,7 +130,7 @@
     <lincheck.version>3.7</lincheck.version>
     <local-s3.version>1.20</local-s3.version>
     <log4j.version>2.26.1</log4j.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <micrometer.version>1.18.0</micrometer.version>
     <mockito.version>5.24.0</mockito.version>
     <picocli.version>4.7.7</picocli.version>
     <netty.version>4.2.22.Final</netty.version>
@@ -139,7 +139,7 @@
     <ratis.version>3.3.0</ratis.version>
     <ratis.thirdparty.version>1.1.0</ratis.thirdparty.version>
     <selenium.version>4.54.0</selenium.version>
-    <slf4j.version>2.0.18</slf4j.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <smallrye.version>2.14.0</smallrye.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
     <snakeyaml.version>2.7</snakeyaml.version>
@@ -148,6 +148,7 @@
     <undertow.version>2.4.4.Final</undertow.version>
     <!-- The version that Undertow pulls in has no module name, and jboss-threads requires org.wildfly.common. -->
     <wildfly-common.version>2.0.1</wildfly-common.version>
+    <xnio.version>3.8.17.Final</xnio.version>
 
     <!-- Static checks. -->
     <error-prone.version>2.52.0</error-prone.version>
@@ -209,8 +210,7 @@
       <dependency><groupId>com.google.dagger</groupId><artifactId>dagger</artifactId><version>${dagger.version}</version></dependency>
       <dependency><groupId>com.google.googlejavaformat</groupId><artifactId>google-java-format</artifactId><version>${google-java-format.version}</version></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
-      <!-- The version that gRPC and protobuf-java-util bring. -->
-      <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>2.14.0</version></dependency>
+      <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId><version>${protobuf.version}</version>
         <exclusions>
           <!-- gRPC already brings another variant of Guava. -->
@@ -253,6 +253,8 @@
         <exclusions><exclusion><groupId>org.jline</groupId><artifactId>jline-native</artifactId></exclusion></exclusions>
       </dependency>
       <dependency><groupId>org.jboss.logging</groupId><artifactId>jboss-logging</artifactId><version>${jboss-logging.version}</version></dependency>
+      <dependency><groupId>org.jboss.xnio</groupId><artifactId>xnio-api</artifactId><version>${xnio.version}</version></dependency>
+      <dependency><groupId>org.jboss.xnio</groupId><artifactId>xnio-nio</artifactId><version>${xnio.version}</version></dependency>
       <dependency><groupId>org.wildfly.common</groupId><artifactId>wildfly-common</artifactId><version>${wildfly-common.version}</version></dependency>
       <dependency>
         <groupId>org.jetbrains.lincheck</groupId><artifactId>lincheck</artifactId><version>${lincheck.version}</version>
@@ -650,32 +652,16 @@
         </plugins>
       </build>
     </profile>
-    <!-- For deploy/release.sh: writes the published modules and the SBOM into the directory that the property names. -->
+    <!-- For deploy/release.sh: packs sources and Javadoc, and writes the SBOM into the directory that the property names. -->
     <profile>
       <id>release</id>
       <activation><property><name>release.directory</name></property></activation>
       <properties>
-        <altDeploymentRepository>release::file://${release.directory}/maven</altDeploymentRepository>
-        <maven.install.skip>true</maven.install.skip>
-        <maven.deploy.skip>${unpublished}</maven.deploy.skip>
         <maven.javadoc.skip>${unpublished}</maven.javadoc.skip>
         <maven.source.skip>${unpublished}</maven.source.skip>
       </properties>
       <build>
-        <pluginManagement>
-          <plugins>
-            <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
-            <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
-          </plugins>
-        </pluginManagement>
         <plugins>
-          <!-- The published modules need this POM, which is their parent. -->
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-deploy-plugin</artifactId>
-            <inherited>false</inherited>
-            <configuration><skip>false</skip></configuration>
-          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Builds all files of a release into target/release, and publishes nothing. Needs Linux, for the packages. CACHES=no
-# leaves out the AOT caches, which need minutes of load. PACKAGES=no leaves out the files with a Java runtime.
+# Builds all files of a release into target/release. Publishes and installs nothing. Needs Linux, for the packages.
+# PACKAGES=no leaves out the files with a Java runtime, and CACHES=no their AOT caches. IMAGE names the repository of
+# the server's image for the chart; the operator's is then IMAGE-operator.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 JAVA=
@@ -18,22 +19,51 @@ out=$PWD/target/release.unfinished
 rm -rf "$out" target/release
 mkdir -p "$out"
 
-echo "Building $version+$(.mvn/commit), with sources, Javadoc and the SBOM"
-$MVN -q deploy cyclonedx:makeAggregateBom -Dmaven.test.skip -Drelease.directory="$out" -am \
+step() { printf '[%3d s] %s\n' "$SECONDS" "$1"; }
+pack() { tar -C "$(dirname "$1")" --owner=0 --group=0 -czf "$out/$2" "$(basename "$1")"; }
+
+# Adds a module to the Maven repository. mvn deploy would also write into the user's own repository.
+add_module() { # FOLDER ARTIFACT
+  local folder=$out/maven/io/raftkv/$2/$version file
+  mkdir -p "$folder"
+  cp "$1/pom.xml" "$folder/$2-$version.pom"
+  for file in "$1/target/$2-$version"{,-sources,-javadoc}.jar; do
+    [ ! -f "$file" ] || cp "$file" "$folder"
+  done
+  for file in "$folder"/*; do
+    sha1sum <"$file" | cut -d ' ' -f 1 >"$file.sha1"
+    md5sum <"$file" | cut -d ' ' -f 1 >"$file.md5"
+  done
+}
+
+step "Building $version+$(.mvn/commit), with sources, Javadoc and the SBOM"
+$MVN -q package cyclonedx:makeAggregateBom -Dmaven.test.skip -Drelease.directory="$out" -am \
   -pl bootstrap/spring,adapters-grpc/client/testing,application/testkit,bootstrap/embedded,deploy/operator
 
-echo "Packing the archives, the packages and the chart, for several minutes"
-pack() { tar -C "$(dirname "$1")" --owner=0 --group=0 -czf "$out/$2" "$(basename "$1")"; }
-[ "${CACHES:-yes}" = no ] || ARCHIVE=no bootstrap/src/train/make-dist.sh "bootstrap/target/dist/$name" >/dev/null
-pack "bootstrap/target/dist/$name" "$name.tar.gz"
+step "Collecting the Maven artifacts"
+add_module . raftkv
+sed -n 's|.*<module>\(.*\)</module>|\1|p' pom.xml | while read -r module; do
+  ! grep -qF '<unpublished>false' "$module/pom.xml" ||
+    add_module "$module" "$(sed -n 's|^  <artifactId>\(.*\)</artifactId>|\1|p' "$module/pom.xml")"
+done
+
+step "Packing the chart, and the archives for any Java"
+cp -r $chart "$out/raftkv"
+[ -z "${IMAGE:-}" ] || sed -i -E "s#^( +repository: )raftkv(-operator)?\$#\\1$IMAGE\\2#" "$out/raftkv/values.yaml"
+pack "$out/raftkv" "raftkv-$(sed -n 's/^version: //p' $chart/Chart.yaml).tgz"
+rm -r "$out/raftkv"
 pack "deploy/operator/target/dist/raftkv-operator-$version" "raftkv-operator-$version.tar.gz"
-pack $chart "raftkv-$(sed -n 's/^version: //p' $chart/Chart.yaml).tgz"
+rm -f "bootstrap/target/dist/$name"/lib/*.aot # they would fit only this machine's build of Java
+pack "bootstrap/target/dist/$name" "$name.tar.gz"
+
 if [ "${PACKAGES:-yes}" = yes ]; then
-  deploy/packages/build.sh
+  deploy/packages/build.sh | while read -r line; do step "$line"; done
   cp bootstrap/target/packages/raftkv* "$out"
 fi
 
+step "Computing the checksums"
 sums=$(cd "$out" && find . -type f -printf '%P\0' | sort -z | xargs -0 sha256sum)
 echo "$sums" >"$out/SHA256SUMS"
 mv "$out" target/release
+step "The release is in target/release"
 du -sh target/release/*

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Makes packages from a finished build, for machines like this one: a .deb, an .rpm and a tar.gz, each with a Java
 # runtime. They are in bootstrap/target/packages. PACKAGE_VERSION sets another version. CACHES=no leaves out the start
-# caches, which need a minute of load, and compresses quickly.
+# caches, which need a minute of load.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=$(cd "$here/../.." && pwd)
@@ -28,21 +28,23 @@ if [ "$version" != "${version%-SNAPSHOT}" ]; then
 fi
 
 # The tar.gz: the distribution with a Java runtime, and caches that this runtime recorded.
+echo "Creating the Java runtime"
 rm -rf "$out"
 folder=$out/$name-linux-$rpm
 mkdir -p "$out"
 cp -rp "$dist" "$folder"
 rm -f "$folder"/lib/*.aot
-"$jdk/bin/java" "$here/TrimJars.java" "$folder/lib"
+"$jdk/bin/java" "$here/TrimJars.java" "$folder/lib" &
 "$here/link-java.sh" "$jdk" "$folder/java"
+wait $!
 # A cache fits only files with the times of the recording, and an .rpm has one time for all of its files.
 time=$(date -u -r "$(echo "$folder"/lib/picocli-*.jar)" +%FT%TZ)
 find "$folder" -exec touch -h -d "$time" {} +
-compression=gzip
 if [ "${CACHES:-yes}" = yes ]; then
-  compression=xz
-  TRAINING_JAVA="$jdk/bin/java" "$root/bootstrap/src/train/make-dist.sh" "$folder" >/dev/null
+  echo "Recording the AOT caches under load"
+  ARCHIVE=no TRAINING_JAVA="$jdk/bin/java" "$root/bootstrap/src/train/make-dist.sh" "$folder" >/dev/null
 fi
+echo "Packing the .deb, the .rpm and the tar.gz with that runtime"
 
 # The files of the .deb and the .rpm.
 files=$out/files
@@ -75,9 +77,10 @@ mkdir "$out/deb"
 cp "$here"/deb/* "$out/deb/"
 sed -i "s/^Version:.*/Version: $version/; s/^Architecture:.*/Architecture: $deb/" "$out/deb/control"
 tar -C "$files" --sort=name --owner=root:0 --group=root:0 -cf "$out/files.tar" ./etc ./usr
+tar -C "$out" --owner=0 --group=0 -czf "$folder.tar.gz" "$(basename "$folder")" &
 # shellcheck disable=SC2086 # MVN is a command with flags
 ${MVN:-mvn -B -ntp} -q -f "$here/pom.xml" package -Dout="$out" -Dpackage.version="$version" -Dtime="$time" \
-  -Ddeb="raftkv_${version}_$deb.deb" -Drpm="raftkv-$version-1.$rpm.rpm" -Drpm.architecture="$rpm" \
-  -Dcompression=$compression
+  -Ddeb="raftkv_${version}_$deb.deb" -Drpm="raftkv-$version-1.$rpm.rpm" -Drpm.architecture="$rpm"
+wait $!
 rm -rf "$out/deb" "$files" "$out/files.tar" "$folder"
-ls "$out"/*.*
+echo "The packages are in ${out#"$root"/}"

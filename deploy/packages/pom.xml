@@ -22,7 +22,8 @@
             <configuration>
               <skipPOMs>false</skipPOMs>
               <attach>false</attach>
-              <compression>${compression}</compression>
+              <!-- xz would save a fifth of the size, but take ten minutes. -->
+              <compression>gzip</compression>
               <changesEnabled>false</changesEnabled>
               <deb>${out}/${deb}</deb>
               <controlDir>${out}/deb</controlDir>
