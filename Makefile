@@ -24,6 +24,7 @@ PAIRS ?= 1000000
 # The number of seeds of test-swaps.
 SWAPS ?= 100
 CHAOS = ChaosIT
+UPGRADE = UpgradeIT
 SEEDED = $(MVN) -q test -am -Draftkv.quiet=false -Dsurefire.failIfNoSpecifiedTests=false -Djunit.jupiter.execution.timeout.default=24h
 
 .PHONY: build run test test-rest test-integration test-chaos simulate soak bench bench-quick bench-cluster bench-cluster-quick \
@@ -31,7 +32,7 @@ SEEDED = $(MVN) -q test -am -Draftkv.quiet=false -Dsurefire.failIfNoSpecifiedTes
 	bench-grpc bench-grpc-quick bench-etcd bench-etcd-quick bench-goals bench-goals-quick test-coverage \
 	test-operations certs raft-cluster raft-cluster-stop docker-up docker-down dist packages lint verify fix clean \
 	build-server build-cli install test-race release test-etcd-suites test-mutations test-damage \
-	bench-sick-nodes test-swaps
+	bench-sick-nodes test-swaps qualify
 
 build:              ## build bin/kvstore, bin/kvcli and bin/raftkv, if a source has changed
 	$(MVN) -q -Prun -Draftkv.flags=--version
@@ -51,6 +52,8 @@ verify:             ## the same as test, and a core of the tests on real process
 test-rest:          ## run the other tests of CI, with all slices or SLICE=n; as root, installs what they need
 	@MVN="$(MVN)" SLICE="$(SLICE)" .ci/rest
 test-integration: verify test-rest  ## both
+qualify:            ## run all long checks on the last commit, for hours, and print one table; see docs/hacking.md
+	@MVN="$(MVN)" .ci/qualify
 test-race:          ## run the tests of races between threads, under a model checker
 	$(MVN) test -pl architecture-tests/races -am -Dtest='*RaceTest' -Dsurefire.failIfNoSpecifiedTests=false
 test-mutations:     ## list the faults in deciding classes that no quick test notices: SUBJECT=votes; see docs/hacking.md
@@ -90,7 +93,7 @@ test-recipes:       ## run the recipes of the manual that need no Kubernetes, al
 	$(MVN) -q verify -pl architecture-tests/system -am -Dtest=none -Dit.test='*RecipesIT' \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false
 test-upgrade:       ## build an earlier commit, and upgrade its cluster with shards under load: FROM=commit
-	$(MVN) -q verify -pl architecture-tests/system -am -Dtest=none -Dit.test=UpgradeIT \
+	$(MVN) -q verify -pl architecture-tests/system -am -Dtest=none -Dit.test='$(UPGRADE)' \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
 	  $(if $(FROM),-Draftkv.upgrade.from=$(FROM))
 test-swaps:         ## swap etcd 3.4 to 3.7 after seeded lives and ends: SWAPS=100 SEED=n; see docs/hacking.md
