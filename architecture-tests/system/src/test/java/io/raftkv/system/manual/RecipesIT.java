@@ -246,6 +246,7 @@ final class RecipesIT {
           """);
       String typed = " --password-stdin <<<'a long password'";
       page.replace("login admin", "login boss" + typed);
+      page.replace("Logged in as admin", "Logged in as boss");
       page.replace("add ann", "add ann" + typed);
       page.replace("add acme", "add acme" + typed);
       page.replace("acme:PASSWORD", "'acme:a long password' --endpoints " + etcdAddress);
