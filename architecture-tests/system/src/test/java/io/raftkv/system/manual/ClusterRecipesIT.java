@@ -35,11 +35,13 @@ final class ClusterRecipesIT {
   @Test
   void cluster() throws Exception {
     try (RecipeShell page = site.open("cluster.md")) {
-      String first = page.take("initial-cluster");
-      String own = "(dir=n|id=n|808|909|addr=127.0.0.1:700)1";
-      site.start(page, first.replaceAll(own, "$13"));
-      site.start(page, first.replaceAll(own, "$12"));
+      page.split("initial-cluster");
+      String first = page.take("node-id=n1");
+      String second = page.take("node-id=n2");
+      site.start(page, page.take("node-id=n3"));
+      site.start(page, second);
       site.serve(page, first);
+      page.run("cluster nodes", "(?s)\nn1 .*\nn2 .*\nn3 ");
       site.close();
       page.prepare("rm -r n1 n2 n3");
 
@@ -48,6 +50,8 @@ final class ClusterRecipesIT {
       site.serve(page, page.take("kvstore"));
       site.serve(page, node(3) + JOIN);
       page.prepare(put("a", "1"));
+      page.runNext(false);
+      page.await("curl 127.0.0.1:8081/ready");
       page.runNext(false);
       page.await("CURL_FLAGS= curl 127.0.0.1:8083/ready | grep removed");
       site.stop("n3");
@@ -86,8 +90,9 @@ final class ClusterRecipesIT {
       proxy(page);
     }
     try (RecipeShell page = site.open("shards.md")) {
-      page.run("shard split", "(?m)^1 .* prefix sessions/$");
+      page.runNext(false);
       awaitShards(page, ".[1].prefix == \"sessions/\"");
+      page.run("shard list", "(?m)^1 +serving .* prefix sessions/$");
     }
     try (RecipeShell page = site.open("shard-operations.md")) {
       page.runExcerpt("[1-3] .*");

@@ -47,6 +47,8 @@ final class LongRecipesIT {
     try (RecipeShell page = site.open("health.md")) {
       page.prepare("mkdir backups; unset CURL_FLAGS");
       site.form(page, " --backup.to=backups");
+      page.runNext(false);
+      page.runNext(false);
       site.stop("n3");
       site.stop("n2");
       page.await("curl 127.0.0.1:8081/ready | grep 'n2 and n3 do not answer'");
@@ -83,6 +85,27 @@ final class LongRecipesIT {
               + " --tls.key-file=$PWD/certs/node2-key.pem --tls.ca-file=$PWD/certs/ca-cert.pem");
       site.serve(page, node(3) + " --raft.bootstrap");
       page.runExcerpt(".*(memory|syncs|clock|chrony| ok,).*"); // these depend on the machine
+    }
+  }
+
+  @Test
+  void overloadAndPerformance() throws Exception {
+    try (RecipeShell page = site.open("overload.md")) {
+      page.launch("exec kvstore").awaitReady();
+      page.prepare(
+          put("app/config/port", "8080")
+              + put("app/config/host", "db1")
+              + put("app/motd", "hello"));
+      page.launch("while sleep 0.1; do curl 127.0.0.1:8081/keys/app/config/port; done");
+      page.await("kvcli top --limit 1 | grep ' app/config/port$'");
+      page.run("kvcli top", "(?s)^Load per second on node1, by cost.*CLIENT.*CONNECTION.*KEY");
+      page.runNext(false);
+      page.run("kvcli debug", "^Wrote 'raftkv-debug.zip'\n  node1: .*status.json");
+
+      try (RecipeShell tuning = site.open("performance.md")) {
+        tuning.replace("--ops 2000", "--ops 100");
+        tuning.runNext(true);
+      }
     }
   }
 
@@ -256,6 +279,7 @@ final class LongRecipesIT {
       page.run("raft-cluster", "the leader is n");
       Running prometheus = page.start("--config.file");
       page.await("curl localhost:9090/api/v1/query -d 'query=sum(raftkv_ready)' | grep '\"3\"'");
+      page.runNext(false);
       page.prepare("curl localhost:9090/api/v1/rules | grep ServiceDown");
       prometheus.kill();
     } finally {
