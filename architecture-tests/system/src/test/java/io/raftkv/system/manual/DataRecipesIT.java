@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.robothy.s3.rest.LocalS3;
 import com.robothy.s3.rest.bootstrap.LocalS3Mode;
 import io.raftkv.system.harness.Programs;
+import io.raftkv.system.harness.ServerProcess;
 import io.raftkv.system.manual.RecipeShell.Running;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -51,25 +52,17 @@ final class DataRecipesIT {
       page.await("curl 127.0.0.1:8081/admin/backups | grep rkv.age");
       page.prepare(put("app%2F40", "value 40") + put("'session?ttl=1h'", "open"));
       page.prepare("curl -X POST 127.0.0.1:8081/admin/backups");
-      page.runNext(false);
-      page.prepare(
-          "raftkv restore --from monday.rkv.age --identity key.txt --dry-run | grep '^2 keys'");
-      for (int i = 0; i < 4; i++) {
-        page.runNext(true); // the list, the drill, the dry run and the restore
+      for (int i = 0; i < 3; i++) {
+        page.runNext(true); // the backup, the dry run and the restore
       }
       site.close();
-      site.serve(page, "kvstore --storage.data-dir=restored");
+      site.serve(page, page.take("kvstore"));
+      page.runNext(false);
       assertValue(page, 1, "session", "open");
       site.close();
 
-      page.replace("sudo -u raftkv /opt/raftkv/bin/raftkv", "raftkv");
-      page.replace("s3://backups/prod", "backups");
-      page.runNext(false);
-      String usual = JOIN + " --raft.initial-cluster=n1=db1:7000,n2=db2:7000,n3=db3:7000";
-      site.start(page, node(1) + usual + " --storage.data-dir=lib/data");
-      site.start(page, node(2) + usual);
-      site.serve(page, node(3) + usual);
-      assertValue(page, 3, "session", "open");
+      restoreAndRecoverCluster(page);
+      restoreEncryptedBackups(page);
 
       page.prepare("curl -X DELETE 127.0.0.1:8081/keys/app%2F40");
       page.runUntil("--initial-cluster");
@@ -82,6 +75,48 @@ final class DataRecipesIT {
       page.runRest();
       assertValue(page, 4, "app%2F40", "value 40");
     }
+  }
+
+  /** Restores a cluster of three nodes, loses two of them, and recovers it from the third. */
+  private void restoreAndRecoverCluster(RecipeShell page) throws IOException, InterruptedException {
+    page.runNext(true);
+    String first = page.take("kvstore").strip();
+    startCluster(page, first);
+    page.await(
+        "kvcli cluster transfer n1; kvcli cluster nodes | grep -cE '^(n1 +leader|n[23] +follower) +yes' | grep 3");
+    page.runExcerpt("");
+    page.prepare(put("later", "than the backup"));
+    site.close();
+
+    page.prepare("rm -r n2 n3");
+    page.runNext(true); // the dry run
+    page.runNext(true);
+    startCluster(page, first);
+    assertValue(page, 3, "later", "than the backup");
+  }
+
+  /** Starts n1 with this command, and n2 and n3 with their own names, folders and ports. */
+  private void startCluster(RecipeShell page, String first)
+      throws IOException, InterruptedException {
+    site.start(page, first);
+    site.start(page, first + node(2).replace("kvstore", ""));
+    site.serve(page, first + node(3).replace("kvstore", ""));
+    assertValue(page, 3, "session", "open");
+  }
+
+  private void restoreEncryptedBackups(RecipeShell page) throws IOException, InterruptedException {
+    page.runNext(false);
+    page.prepare(
+        "raftkv restore --from monday.rkv.age --identity key.txt --dry-run | grep '^2 keys'");
+    for (int i = 0; i < 3; i++) {
+      page.runNext(true); // the list, the drill and the dry run
+    }
+    page.replace("sudo -u raftkv /opt/raftkv/bin/raftkv", "raftkv");
+    page.replace("s3://backups/prod", "backups");
+    page.runNext(false);
+    site.serve(page, node(4) + " --raft.bootstrap --storage.data-dir=lib/data");
+    assertValue(page, 4, "session", "open");
+    site.stop("n4");
   }
 
   private void backUpToS3(RecipeShell page) throws IOException, InterruptedException {
@@ -108,7 +143,7 @@ final class DataRecipesIT {
     page.await("kvcli shard list | grep serving");
     page.prepare("kvcli backup monday.rkv");
     site.close();
-    page.prepare("rm -r lib n2 n3");
+    page.prepare("rm -r lib n1 n2 n3");
     String restore = page.take("--initial-cluster");
     String all = " --raft.initial-cluster=" + restore.replaceAll("(?s).* ", "");
     for (int n = 1; n <= 4; n++) {
@@ -120,6 +155,66 @@ final class DataRecipesIT {
     site.serve(page, node(4) + all);
     page.await("kvcli shard list | grep 'serving.*prefix app/'");
     assertValue(page, 4, "app%2F40", "value 40");
+  }
+
+  @Test
+  void continuousBackup() throws Exception {
+    Programs.require("age", "age");
+    try (RecipeShell page = site.open("continuous-backup.md")) {
+      page.prepare(
+          "mkdir backups; age-keygen -pq=false -o key.txt || age-keygen -o key.txt"); // before 1.3
+      site.serve(
+          page,
+          "kvstore --backup.to=backups --backup.continuous --backup.recipients=$(age-keygen -y key.txt)");
+      page.await("curl 127.0.0.1:8081/admin/backups | grep complete_at");
+      page.prepare(put("a", "right") + put("b", "right"));
+      String time = page.prepare("sleep 1; date -u +%FT%T.%3NZ; sleep 1").strip();
+      page.prepare(put("a", "wrong"));
+      page.await("raftkv export --from backups --identity key.txt --to latest | grep wrong");
+      site.close();
+      page.replace("2026-12-17T14:05:00Z", time);
+      page.runNext(true);
+      page.runNext(true);
+      site.serve(page, "kvstore --storage.data-dir=restored");
+      assertValue(page, 1, "a", "right");
+    }
+  }
+
+  @Test
+  void erasure() throws Exception {
+    try (RecipeShell page = site.open("values-on-disk.md")) {
+      site.serve(page, "kvstore");
+      page.prepare(put("db%2Fpassword", "a leaked secret") + "grep -r 'a leaked secret' data");
+      page.runRest();
+      page.await(
+          "curl 127.0.0.1:8081/metrics | grep '^raftkv_value_erasure_timestamp_seconds [1-9]'");
+      site.close();
+      assertEquals("", page.prepare("grep -r 'a leaked secret' data || true"));
+    }
+  }
+
+  @Test
+  void etcdReplacement() throws Exception {
+    Programs.require("etcdctl", "etcd-client");
+    Programs.require("etcd", "etcd-server");
+    try (RecipeShell page = site.open("etcd-replacement.md")) {
+      page.prepare(
+          ("FLAGS='--data-dir=m1 --listen-client-urls=%1$s --advertise-client-urls=%1$s"
+                  + " --listen-peer-urls=%2$s --initial-advertise-peer-urls=%2$s"
+                  + " --initial-cluster=default=%2$s'")
+              .formatted("http://127.0.0.1:2379", "http://" + RecipeSite.freeAddress()));
+      // Without the distribution, which has an etcd too.
+      ServerProcess etcd = page.launch("PATH=${PATH#*:*:} exec etcd $FLAGS");
+      page.await("etcdctl endpoint health");
+      page.prepare("etcdctl put greeting hello");
+      page.runNext(true);
+      etcd.terminate();
+      page.replace("bin/etcd", "etcd");
+      page.start("$FLAGS");
+      page.await("etcdctl endpoint health");
+      page.runRest();
+      page.prepare("test -d m1/member/snap/raftkv");
+    }
   }
 
   @Test
