@@ -31,8 +31,10 @@ final class RecipeSite implements AutoCloseable {
           "backup.md",
           "cluster.md",
           "configuration.md",
+          "continuous-backup.md",
           "deployment.md",
           "encryption.md",
+          "etcd-replacement.md",
           "etcd.md",
           "grpc.md",
           "health.md",
@@ -47,7 +49,8 @@ final class RecipeSite implements AutoCloseable {
           "shards.md",
           "tools.md",
           "transactions-and-watches.md",
-          "upgrades.md");
+          "upgrades.md",
+          "values-on-disk.md");
 
   static final String JOIN = " --raft.join-addr=http://127.0.0.1:8081";
 
