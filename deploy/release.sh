@@ -36,8 +36,21 @@ add_module() { # FOLDER ARTIFACT
   done
 }
 
-step "Building $version+$(.mvn/commit), with sources, Javadoc and the SBOM"
-$MVN -q package cyclonedx:makeAggregateBom -Dmaven.test.skip -Drelease.directory="$out" -am \
+# The packages take longest, and mostly use one core. So they begin first, from a copy, and the rest runs beside them.
+packages=
+if [ "${PACKAGES:-yes}" = yes ]; then
+  step "Building the server $version+$(.mvn/commit)"
+  $MVN -q package -Dmaven.test.skip -pl bootstrap -am
+  mkdir "$out/server"
+  cp -rp "bootstrap/target/dist/$name" "$out/server/"
+  DIST=$out/server/$name deploy/packages/build.sh | while read -r line; do step "$line"; done &
+  packages=$!
+  trap wait EXIT
+fi
+
+step "Building the libraries with sources and Javadoc, the operator and the SBOM"
+# shellcheck disable=SC2086 # MVN is a command with flags
+nice -n 19 $MVN -q package cyclonedx:makeAggregateBom -Dmaven.test.skip -Drelease.directory="$out" -am \
   -pl bootstrap/spring,adapters-grpc/client/testing,application/testkit,bootstrap/embedded,deploy/operator
 
 step "Collecting the Maven artifacts"
@@ -56,8 +69,9 @@ pack "deploy/operator/target/dist/raftkv-operator-$version" "raftkv-operator-$ve
 rm -f "bootstrap/target/dist/$name"/lib/*.aot # they would fit only this machine's build of Java
 pack "bootstrap/target/dist/$name" "$name.tar.gz"
 
-if [ "${PACKAGES:-yes}" = yes ]; then
-  deploy/packages/build.sh | while read -r line; do step "$line"; done
+if [ -n "$packages" ]; then
+  wait "$packages"
+  rm -r "$out/server"
   cp bootstrap/target/packages/raftkv* "$out"
 fi
 

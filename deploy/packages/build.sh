@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # Makes packages from a finished build, for machines like this one: a .deb, an .rpm and a tar.gz, each with a Java
 # runtime. They are in bootstrap/target/packages. PACKAGE_VERSION sets another version. CACHES=no leaves out the start
-# caches, which need a minute of load.
+# caches, which need a minute of load. DIST names a copy of the build's distribution.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=$(cd "$here/../.." && pwd)
-dist=$(echo "$root"/bootstrap/target/dist/raftkv-*/)
+dist=${DIST:-$(echo "$root"/bootstrap/target/dist/raftkv-*/)}
 [ -f "$dist/NOTICE" ] || { echo "build.sh: there is no finished build; use make packages" >&2; exit 1; }
 name=$(basename "$dist")
 out=$root/bootstrap/target/packages
