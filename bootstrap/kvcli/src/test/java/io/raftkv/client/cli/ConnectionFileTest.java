@@ -37,6 +37,21 @@ final class ConnectionFileTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"RAFTKV_TOKEN", "RAFTKV_API_KEY"})
+  void warnsIfTheFileReplacesAnEmptyCredential(String variable) throws IOException {
+    try (CannedServer server = CannedServer.http("127.0.0.1", "one")) {
+      String file = file("api-key = SECRET\nserver = 127.0.0.1:" + server.port());
+      assertEquals(
+          new Ended(
+              0,
+              "one\n",
+              "Warning: " + variable + " is empty, so kvcli uses the API key in " + file + "\n"),
+          Ended.of(Map.of("KVCLI_CONFIG", file, variable, ""), "get", "k"));
+      assertEquals(new Ended(0, "one\n", ""), Ended.of(Map.of("KVCLI_CONFIG", file), "get", "k"));
+    }
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "apikey = SECRET, line 2 must be",
     "SECRET, line 2 must be",

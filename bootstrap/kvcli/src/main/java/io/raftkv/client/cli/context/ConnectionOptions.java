@@ -66,6 +66,7 @@ public final class ConnectionOptions {
   private @Nullable Path caCert;
   private @Nullable Path cert;
   private @Nullable Path key;
+  private boolean hasWarnedOfFile;
 
   /** The HTTP client that the commands of a shell share, or null if this is no shell. */
   private @Nullable ReloadingHttpClient sharedClient;
@@ -291,9 +292,20 @@ public final class ConnectionOptions {
     if (apiKey != null && !apiKey.isEmpty()) {
       return checkedSecret(API_KEY, apiKey);
     }
-    return token != null && !token.isEmpty()
-        ? ""
-        : checkedSecret(CONFIG, config().values().getOrDefault("api-key", ""));
+    if (token != null && !token.isEmpty()) {
+      return "";
+    }
+    String ofFile = checkedSecret(CONFIG, config().values().getOrDefault("api-key", ""));
+    // A failed login leaves the variable empty, and the file's key may have all rights.
+    if (!ofFile.isEmpty() && (token != null || apiKey != null) && !hasWarnedOfFile) {
+      hasWarnedOfFile = true;
+      notes.accept(
+          "Warning: "
+              + givenName(token != null ? TOKEN : API_KEY)
+              + " is empty, so kvcli uses the API key in "
+              + config);
+    }
+    return ofFile;
   }
 
   private @Nullable Path caCert() {

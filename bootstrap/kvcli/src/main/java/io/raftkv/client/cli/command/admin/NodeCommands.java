@@ -6,6 +6,7 @@ import io.raftkv.client.cli.context.CliContext;
 import io.raftkv.client.cli.io.CliException;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
 /**
@@ -49,9 +50,16 @@ public final class NodeCommands {
         cli.out().println(indent + field.getKey() + ":");
         print(cli, indent + "  ", field.getValue());
       } else {
-        cli.out().println(indent + field.getKey() + ": " + field.getValue().asText());
+        cli.out().println(indent + field.getKey() + ": " + text(field.getValue()));
       }
     }
+  }
+
+  private static String text(JsonNode value) {
+    if (value.isArray()) {
+      return value.valueStream().map(NodeCommands::text).collect(Collectors.joining(", "));
+    }
+    return value.isObject() ? value.toString() : value.asText();
   }
 
   @Command(

@@ -29,6 +29,12 @@ final class NodeCommandsTest {
   }
 
   @Test
+  void printsEachElementOfAList() throws IOException {
+    String reply = "{\"status\":\"healthy\",\"alarms\":[\"a\",\"b\"],\"c\":[{\"d\":1}]}";
+    assertEquals("Server is healthy\n  alarms: a, b\n  c: {\"d\":1}\n", outputOf(reply, "health"));
+  }
+
+  @Test
   void printsStatisticsUnderFixedNames() throws IOException {
     String reply =
         "{\"gets\":1,\"puts\":2,\"deletes\":3,\"key_count\":4,\"cache\":{\"hits\":5},"
