@@ -101,7 +101,7 @@ final class PeersCheck implements Check {
     } catch (SocketTimeoutException e) {
       return Finding.fail(
           peer,
-          "no answer from " + address,
+          "no answer from " + address + " within " + TIMEOUT.toSeconds() + " s",
           "check that the machine runs, and that no firewall blocks the port");
     } catch (ConnectException e) {
       return Finding.warn(

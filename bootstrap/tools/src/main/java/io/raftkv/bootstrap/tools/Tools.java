@@ -1,6 +1,7 @@
 package io.raftkv.bootstrap.tools;
 
 import io.raftkv.adapters.storage.offline.IoErrors;
+import io.raftkv.application.syntax.DidYouMean;
 import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.tools.backup.BackupUsageCommand;
 import io.raftkv.bootstrap.tools.backup.BackupsCommand;
@@ -25,6 +26,7 @@ import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -196,9 +198,27 @@ public final class Tools {
   }
 
   private static String text(CommandLine.ParameterException wrong) {
-    return wrong instanceof CommandLine.UnmatchedArgumentException unmatched
-        ? "unknown argument " + String.join(" ", unmatched.getUnmatched())
-        : String.valueOf(wrong.getMessage()).replaceFirst("^Error: ", "");
+    CommandLine command = wrong.getCommandLine();
+    // A misspelt option is the cause if a required one is missing.
+    List<String> unknown =
+        switch (wrong) {
+          case CommandLine.UnmatchedArgumentException unmatched -> unmatched.getUnmatched();
+          case CommandLine.MissingParameterException _ -> command.getUnmatchedArguments();
+          default -> List.of();
+        };
+    if (unknown.isEmpty()) {
+      return String.valueOf(wrong.getMessage()).replaceFirst("^Error: ", "");
+    }
+    String first = unknown.getFirst().replaceFirst("=.*", "");
+    String meant =
+        DidYouMean.nearest(
+            first,
+            first.startsWith("-")
+                ? command.getCommandSpec().optionsMap().keySet()
+                : command.getSubcommands().keySet());
+    return "unknown argument "
+        + String.join(" ", unknown)
+        + (meant == null ? "" : " (did you mean " + meant + "?)");
   }
 
   private int usage(CommandLine line) {

@@ -373,6 +373,15 @@ final class ToolsTest {
   }
 
   @Test
+  void aMisspeltWordIsNamedWithTheRightOne() {
+    assertEquals(
+        "raftkv restore: unknown argument --form x (did you mean --from?); see raftkv restore --help\n",
+        run("restore", "--form", "x").err());
+    assertTrue(run("restore", "--from", "x", "--dryrun").err().contains("mean --dry-run?"));
+    assertTrue(run("restor").err().contains("mean restore?"));
+  }
+
+  @Test
   void anArgumentWithAnAtSignIsNotReadAsAFile() throws IOException {
     Path arguments = Files.writeString(folder.resolve("arguments"), "--help");
     Ended ended = run("verify", "--data-dir", "@" + arguments);

@@ -111,7 +111,10 @@ public final class RecoverCommand implements Callable<Integer> {
     QuorumRecovery.Kept kept = recovered.kept();
     List<String> lines = new ArrayList<>(found(recovered.report()));
     lines.addAll(kept == null ? List.of("Nothing was changed") : next(kept));
-    lines.addAll(kept == null ? List.of() : RevivedApiKeys.lines(recovered.report().authState()));
+    lines.addAll(
+        kept == null
+            ? List.of()
+            : RevivedApiKeys.lines(recovered.report().authState(), "this node's last entry"));
     print(lines);
     return 0;
   }
@@ -222,6 +225,10 @@ public final class RecoverCommand implements Callable<Integer> {
         "The recovered data are in " + kept.snapshot(),
         "The log was moved to " + kept.logAside() + ", the identity to " + kept.identityAside(),
         "Remove both once the new cluster runs and has a backup: nothing reads them any more",
+        "If your settings have raft.initial_cluster and raft.join_addr, as from raftkv init, start"
+            + " all nodes with them, the others with empty folders. To start this node alone, use"
+            + " --raft.initial-cluster= --raft.join-addr= --raft.bootstrap once. With other"
+            + " settings, keep those for TLS and auth, and do the following",
         "Start this node with --storage.data-dir="
             + dataDirs.getFirst()
             + " --raft.enabled --raft.bootstrap --raft.node-id=ID --raft.raft-addr=HOST:PORT: it"

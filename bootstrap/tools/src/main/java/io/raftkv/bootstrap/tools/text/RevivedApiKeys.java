@@ -17,8 +17,13 @@ public final class RevivedApiKeys {
 
   private RevivedApiKeys() {}
 
-  /** Returns the lines to print; none if there are no users. */
+  /** Returns the lines to print after a restore; none if there are no users. */
   public static List<String> lines(AuthState authState) {
+    return lines(authState, "the backup");
+  }
+
+  /** Works as {@link #lines(AuthState)}, and names the moment that the state is from. */
+  public static List<String> lines(AuthState authState, String moment) {
     List<String> lines = new ArrayList<>();
     if (authState.users().isEmpty()) {
       return lines;
@@ -30,8 +35,9 @@ public final class RevivedApiKeys {
     }
     lines.add(
         ReportText.count(keys.size(), "API key")
-            + " will be valid again, even if revoked since the backup; to revoke one once the"
-            + " server runs:");
+            + " will be valid again, even if revoked since "
+            + moment
+            + "; to revoke one once the server runs:");
     for (ApiKey key : keys.subList(0, Math.min(SHOWN, keys.size()))) {
       User owner = authState.user(key.userId());
       lines.add(
