@@ -48,7 +48,7 @@ final class ParticipationView {
     Replica replica = current.get();
     return new Participation(
         refusal == null && joinState.mode() instanceof StartMode.Join && !identity.hasJoined(),
-        unavailableReason == null ? null : unavailableReason.reason(),
+        unavailableReason == null ? serving.awaited() : unavailableReason.reason(),
         needsRestart(unavailableReason),
         refusal == null && identity.hasJoined() && (replica == null || !replica.isOpen()),
         leaderCommitIndex(),

@@ -8,6 +8,7 @@ import io.raftkv.application.port.log.Replication;
 import io.raftkv.application.shard.host.ReplicaHost;
 import io.raftkv.application.store.WriteHold;
 import io.raftkv.domain.state.StateMachine;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,7 +82,11 @@ public final class Readiness {
   /** Works as {@link #notReady()}, for a leadership of the first group that the caller has read. */
   public NodeStatus.@Nullable NotReady notReady(Leadership leadership) {
     return switch (phase) {
-      case RECOVERING -> because("recovering", "the node is reading its log; wait");
+      case RECOVERING ->
+          because(
+              "recovering",
+              Objects.requireNonNullElse(
+                  replication.participation().trouble(), "the node is reading its log; wait"));
       case DRAINING -> because("draining", "the node is stopping; use another one");
       case SERVING -> {
         Refusal unavailable = replication.log().unavailableReason();

@@ -96,7 +96,9 @@ public final class Problems {
       case ROLE -> forbidden(reason + "; ask an admin for a higher one");
       case SCOPE -> new Problem(Kind.FORBIDDEN, FORBIDDEN, reason, Remedy.SHOW_OWN_SCOPES);
       case OWNER -> forbidden(reason + "; ask an admin");
-      case ABOVE_OWN -> forbidden(reason + "; ask for no more than you have");
+      case ABOVE_OWN ->
+          forbidden(
+              reason + "; ask for no more than you have, and name your scopes if you have any");
     };
   }
 

@@ -12,6 +12,7 @@ public final class ServingState {
 
   private final String group;
   private volatile @Nullable UnavailableReason unavailableReason;
+  private volatile @Nullable String awaited;
   private volatile boolean installing;
   private volatile boolean diskStalled;
   private volatile boolean closed;
@@ -76,6 +77,16 @@ public final class ServingState {
       unavailableReason = null;
       LOG.info("this node serves again");
     }
+  }
+
+  /** Notes what the start waits for, in words for people; null once it goes on. */
+  public void awaits(@Nullable String what) {
+    awaited = what;
+  }
+
+  /** Returns what the start waits for; null if it does not wait for other nodes. */
+  public @Nullable String awaited() {
+    return awaited;
   }
 
   /** Notes whether a snapshot of another node is about to replace the state. */

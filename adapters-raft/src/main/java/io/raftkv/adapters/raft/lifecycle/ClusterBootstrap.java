@@ -79,7 +79,11 @@ public final class ClusterBootstrap {
       throws IOException {
     startNanos = System.nanoTime();
     if (restored) {
-      return createWithData(self, members);
+      try {
+        return createWithData(self, members);
+      } finally {
+        serving.awaits(null);
+      }
     }
     if (!tryOnce(self, members)) {
       threads.work(() -> keepTrying(self, members));
@@ -102,8 +106,10 @@ public final class ClusterBootstrap {
               .map(PeerProbe.Response::rejectionReason)
               .toList();
       if (reasons.isEmpty() || serving.isClosed()) {
+        serving.awaits(null);
         return result;
       }
+      serving.awaits("waiting until the listed members of another cluster stop; see the log");
       if (logged.addAll(reasons)) {
         LOG.warn(
             "{}. This node waits until all members of that cluster have stopped. If that cluster"
@@ -251,11 +257,16 @@ public final class ClusterBootstrap {
                 self.withTimeline(self.timeline().createdWithout(empty)), withSameData);
         return null;
       }
-      LOG.warn(
-          "waiting for {}, which may also have data; to create the cluster without them, start"
-              + " this node once with --raft.initial-cluster= --raft.join-addr= --raft.bootstrap"
-              + " in place of its own flags of these names",
-          String.join(", ", others.silent()));
+      String awaited =
+          "waiting for "
+              + String.join(", ", others.silent())
+              + ", which may also have data; to create the cluster without them, start this node"
+              + " once with --raft.initial-cluster= --raft.join-addr= --raft.bootstrap in place of"
+              + " its own flags of these names";
+      if (!awaited.equals(serving.awaited())) {
+        serving.awaits(awaited);
+        LOG.warn(awaited);
+      }
       pause();
     }
     return null;

@@ -202,8 +202,16 @@ public final class RaftClusterAdmin implements Cluster {
                       .orTimeout(1, TimeUnit.SECONDS)
                       .handle((_, _) -> false)
                       .thenComposeAsync(this::askMembers)
-                  : CompletableFuture.completedFuture(toMembers(members, answered));
+                  : CompletableFuture.completedFuture(
+                      toMembers(members, answered, newestTerm(answered)));
             });
+  }
+
+  private static long newestTerm(List<@Nullable PeerStatus> answered) {
+    return answered.stream()
+        .mapToLong(report -> report == null ? 0 : report.term())
+        .max()
+        .orElse(0);
   }
 
   @Override
@@ -222,7 +230,7 @@ public final class RaftClusterAdmin implements Cluster {
     for (String name : members.all().keySet()) {
       own.add(name.equals(identity.nodeId()) ? gossip.ownReport() : null);
     }
-    return toMembers(members, own);
+    return toMembers(members, own, 0);
   }
 
   @Override
@@ -243,8 +251,9 @@ public final class RaftClusterAdmin implements Cluster {
    *
    * @param answered the response of each member; null if it gave none, so that its last report
    *     counts
+   * @param term the oldest term in which such a report may still claim the leadership
    */
-  private List<Member> toMembers(Members members, List<@Nullable PeerStatus> answered) {
+  private List<Member> toMembers(Members members, List<@Nullable PeerStatus> answered, long term) {
     long committed = 0;
     for (PeerStatus report : answered) {
       committed = report == null ? committed : Math.max(committed, report.commitIndex());
@@ -254,8 +263,7 @@ public final class RaftClusterAdmin implements Cluster {
     for (int i = 0; i < answered.size(); i++) {
       String name = names.get(i);
       String address = String.valueOf(members.address(name));
-      // A node that takes no part in Raft may send reports although it cannot be asked.
-      PeerStatus report = answered.get(i) == null ? reports.recent(name) : answered.get(i);
+      PeerStatus report = answered.get(i) == null ? unasked(name, term) : answered.get(i);
       PeerStatus last = report == null ? reports.last(name) : report;
       long match = last == null ? 0 : Math.max(0, last.lastLogIndex());
       long at = last == null ? 0 : last.appliedIndex();
@@ -275,6 +283,17 @@ public final class RaftClusterAdmin implements Cluster {
               last == null ? advertisedEarlier(name) : apis(last.clients())));
     }
     return listed;
+  }
+
+  /**
+   * Returns the recent report of a member that gave no response. A node that takes no part in Raft
+   * may send reports although it cannot be asked. A replaced leader would seem to be a second one.
+   */
+  private @Nullable PeerStatus unasked(String name, long term) {
+    PeerStatus report = reports.recent(name);
+    return report != null && report.role().equals(Leadership.LEADER) && report.term() < term
+        ? null
+        : report;
   }
 
   @Override

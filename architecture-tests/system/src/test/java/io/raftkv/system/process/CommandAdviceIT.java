@@ -13,6 +13,7 @@ import io.raftkv.client.cli.context.CliContext;
 import io.raftkv.client.cli.migrate.ChangeStream;
 import io.raftkv.client.cli.migrate.raftkv.RaftKvStore;
 import io.raftkv.system.harness.Await;
+import io.raftkv.system.harness.Distribution;
 import io.raftkv.system.harness.InProcessServer;
 import io.raftkv.system.harness.RaftFiles;
 import io.raftkv.system.harness.ServerClient;
@@ -610,12 +611,20 @@ final class CommandAdviceIT {
   void aRestoredNodeCreatesItsClusterWithoutASilentOne() throws IOException {
     restore();
     String silent = "127.0.0.1:" + LoopbackPort.next();
+    String http = "127.0.0.1:" + LoopbackPort.next();
     String flags =
-        "--raft.enabled --raft.node-id=n1 --raft.raft-addr=%1$s --raft.initial-cluster=n1=%1$s,n2=%2$s --raft.join-addr=http://%2$s"
-            .formatted("127.0.0.1:" + raftPort, silent);
+        "--raft.enabled --raft.node-id=n1 --raft.raft-addr=%1$s --raft.initial-cluster=n1=%1$s,n2=%2$s --raft.join-addr=http://%2$s --server.http-addr=%3$s"
+            .formatted("127.0.0.1:" + raftPort, silent, http);
     String advice = " --raft.initial-cluster= --raft.join-addr= --raft.bootstrap";
-    try (var waiting = ServerProcess.launch(folder.resolve("d"), flags.split(" ", -1))) {
+    List<String> command = Distribution.server();
+    command.addAll(List.of(flags.split(" ", -1)));
+    command.addAll(
+        List.of("--server.grpc-addr=127.0.0.1:0", "--storage.data-dir=" + folder.resolve("d")));
+    try (var waiting = ServerProcess.run(command, Map.of());
+        var client = new ServerClient(URI.create("http://" + http))) {
       Await.until(TIMEOUT, advice, () -> (waiting.out() + waiting.err()).contains(advice));
+      String notReady = client.get("/ready").text();
+      assertTrue(notReady.contains("waiting for n2") && notReady.contains(advice), notReady);
     }
     assertEquals(LARGE, succeed("kvstore ~/d NODE" + advice));
   }

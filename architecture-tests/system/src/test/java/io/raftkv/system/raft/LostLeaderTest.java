@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.adapters.raft.rpc.PeerLoss;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.api.admin.Leadership;
 import io.raftkv.application.port.log.AppendReply;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
@@ -41,6 +42,14 @@ final class LostLeaderTest {
     return nodes;
   }
 
+  private static String stateAtAnother(TestNodes nodes, String name) {
+    return nodes.get(nodes.other(name)).node().cluster().members().join().stream()
+        .filter(member -> member.id().equals(name))
+        .findFirst()
+        .orElseThrow()
+        .state();
+  }
+
   @Test
   void aCrashedLeaderIsReplacedBeforeAnyTimeoutCouldEnd() throws IOException {
     try (TestNodes nodes = cluster()) {
@@ -48,6 +57,7 @@ final class LostLeaderTest {
       putAtEach(nodes);
       long beforeLastContact = System.nanoTime();
       put(nodes, leader);
+      assertEquals(Leadership.LEADER, stateAtAnother(nodes, leader));
 
       nodes.get(leader).network().close();
       TestNodes.await(
@@ -58,6 +68,7 @@ final class LostLeaderTest {
                       name -> !name.equals(leader) && nodes.get(name).node().cluster().leads()));
 
       assertTrue(System.nanoTime() - beforeLastContact < HEARTBEAT_TIMEOUT.toNanos());
+      assertEquals(Cluster.Member.UNREACHABLE, stateAtAnother(nodes, leader));
       nodes.stop(leader);
       String next = nodes.leader();
       put(nodes, next);
