@@ -302,7 +302,7 @@ public final class ConnectionOptions {
       notes.accept(
           "Warning: "
               + givenName(token != null ? TOKEN : API_KEY)
-              + " is empty, so kvcli uses the API key in "
+              + " is empty, so this command uses the API key in "
               + config);
     }
     return ofFile;
