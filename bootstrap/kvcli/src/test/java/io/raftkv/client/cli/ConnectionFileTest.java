@@ -41,9 +41,9 @@ final class ConnectionFileTest {
   void warnsIfTheFileReplacesAnEmptyCredential(String variable) throws IOException {
     try (CannedServer server = CannedServer.http("127.0.0.1", "one")) {
       String file = file("api-key = SECRET\nserver = 127.0.0.1:" + server.port());
-      String warning = "Warning: %s is empty, so this command uses the API key in %s\n";
+      String warning = " is empty, so this command uses the API key in " + file + "\n";
       assertEquals(
-          new Ended(0, "one\n", warning.formatted(variable, file)),
+          new Ended(0, "one\n", "Warning: " + variable + warning),
           Ended.of(Map.of("KVCLI_CONFIG", file, variable, ""), "get", "k"));
       assertEquals(new Ended(0, "one\n", ""), Ended.of(Map.of("KVCLI_CONFIG", file), "get", "k"));
     }
