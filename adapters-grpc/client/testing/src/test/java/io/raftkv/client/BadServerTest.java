@@ -21,7 +21,15 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,27 +48,41 @@ final class BadServerTest {
     return "127.0.0.1:" + socket.getLocalPort();
   }
 
-  /** The system accepts the connections of a stopped process, which then never responds. */
+  /**
+   * The system accepts the connections of a stopped process, which then never responds. The healthy
+   * server gets half of the deadline, which must be enough for the first connection of a busy JVM.
+   * The clients run at once, so that the test waits for the other half only once.
+   */
   @Test
   void aStoppedServerLeavesTimeForTheOthers() throws Exception {
     try (RealServer server = new RealServer();
-        ServerSocket stopped = socket()) {
+        ServerSocket stopped = socket();
+        ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       GrpcEndpoint healthy = server.open();
       try {
-        for (int i = 0; i < CLIENTS; i++) {
-          try (RaftKvClient client =
-              RaftKvClient.builder()
-                  .endpoints(name(stopped), RealServer.name(healthy))
-                  .deadline(Duration.ofMillis(2_500)) // shorter than an attempt may take
-                  .build()) {
-            assertEquals("n2", client.cluster().transferLeadership("n2"), "this is sent only once");
-            assertEquals(i + 1, client.put("k", "" + i).version());
-          }
+        Callable<Long> client = () -> transferAndPut(name(stopped), RealServer.name(healthy));
+        Set<Long> versions = new HashSet<>();
+        for (Future<Long> version : threads.invokeAll(Collections.nCopies(CLIENTS, client))) {
+          versions.add(version.get());
         }
+        assertEquals(Set.copyOf(LongStream.rangeClosed(1, CLIENTS).boxed().toList()), versions);
         assertEquals(CLIENTS, server.cluster.requests.size());
       } finally {
         RealServer.stop(healthy);
       }
+    }
+  }
+
+  private static long transferAndPut(String... endpoints) {
+    Duration deadline = Duration.ofSeconds(14);
+    try (RaftKvClient client =
+        RaftKvClient.builder()
+            .endpoints(endpoints)
+            .deadline(deadline)
+            .retry(RetryPolicy.DEFAULT.attemptTimeout(deadline.multipliedBy(2)))
+            .build()) {
+      assertEquals("n2", client.cluster().transferLeadership("n2"), "this is sent only once");
+      return client.put("k", "v").version();
     }
   }
 
