@@ -24,7 +24,10 @@ import javax.net.ssl.SSLSocket;
 
 /** The check that the other members answer on their Raft ports, in time and over TLS if enabled. */
 final class PeersCheck implements Check {
-  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
+
+  /** The first handshake of a node that has just started takes seconds on a busy machine. */
+  private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
   private final Configuration settings;
   private final RunningNodes runningNodes;
@@ -82,9 +85,10 @@ final class PeersCheck implements Check {
           "the host of " + address + " is unknown",
           "correct raft.initial_cluster, or the DNS");
     }
-    try (Socket socket = new Socket()) {
+    Socket socket = new Socket();
+    try (socket) {
       long began = System.nanoTime();
-      socket.connect(target, (int) TIMEOUT.toMillis());
+      socket.connect(target, (int) CONNECT_TIMEOUT.toMillis());
       Duration connectTime = Duration.ofNanos(System.nanoTime() - began);
       if (tls.isPresent()) {
         shakeHands(socket, host, target.getPort(), tls.get());
@@ -99,10 +103,7 @@ final class PeersCheck implements Check {
           ? Finding.warn(peer, text + "; the nodes will connect without TLS", advice)
           : Finding.fail(peer, text, advice);
     } catch (SocketTimeoutException e) {
-      return Finding.fail(
-          peer,
-          "no answer from " + address + " within " + TIMEOUT.toSeconds() + " s",
-          "check that the machine runs, and that no firewall blocks the port");
+      return silent(peer, address, socket.isConnected());
     } catch (ConnectException e) {
       return Finding.warn(
           peer, "nothing listens on " + address, "start the node, if it should be running");
@@ -112,6 +113,21 @@ final class PeersCheck implements Check {
           address + " cannot be reached: " + e.getMessage(),
           "check the network between the nodes");
     }
+  }
+
+  private static Finding silent(String peer, String address, boolean connected) {
+    return connected
+        ? Finding.fail(
+            peer,
+            address
+                + " accepts connections, but did not answer a TLS handshake within "
+                + HANDSHAKE_TIMEOUT.toSeconds()
+                + " s",
+            "check that the node's process is neither stopped nor overloaded")
+        : Finding.fail(
+            peer,
+            "no answer from " + address + " within " + CONNECT_TIMEOUT.toSeconds() + " s",
+            "check that the machine runs, and that no firewall blocks the port");
   }
 
   private Finding reached(String peer, String address, Duration connectTime, boolean tls) {
@@ -132,7 +148,7 @@ final class PeersCheck implements Check {
       throws IOException {
     try (SSLSocket secured =
         (SSLSocket) tls.context().getSocketFactory().createSocket(socket, host, port, false)) {
-      secured.setSoTimeout((int) TIMEOUT.toMillis());
+      secured.setSoTimeout((int) HANDSHAKE_TIMEOUT.toMillis());
       SSLParameters parameters = secured.getSSLParameters();
       parameters.setEndpointIdentificationAlgorithm("HTTPS");
       parameters.setApplicationProtocols(new String[] {"h2"}); // nodes speak gRPC

@@ -5,15 +5,24 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.testkit.LoopbackPort;
+import io.raftkv.testkit.tls.CertificateSpec;
+import io.raftkv.testkit.tls.TestCa;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the checks of ports, peers and clocks. */
 final class NetworkChecksTest {
@@ -111,6 +120,40 @@ final class NetworkChecksTest {
       List<Finding> findings =
           new PeersCheck(configuration, new FixedRunningNodes(false, List.of())).check();
       assertEquals("OK peer n2, WARN peer n3", Checked.brief(findings), findings::toString);
+    }
+  }
+
+  @Test
+  void aPeerWithASlowHandshakeIsReached(@TempDir Path folder) throws Exception {
+    TestCa ca = TestCa.named("ca");
+    ca.issue(CertificateSpec.node("node1"))
+        .write(folder.resolve("cert.pem"), folder.resolve("key.pem"));
+    Files.writeString(folder.resolve("ca.pem"), ca.text());
+    try (ServerSocket peer =
+        ca.context(ca.issue(CertificateSpec.node("n2")))
+            .getServerSocketFactory()
+            .createServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+      FutureTask<Integer> answer =
+          new FutureTask<>(
+              () -> {
+                try (Socket connection = peer.accept()) {
+                  return connection.getInputStream().read();
+                }
+              });
+      CompletableFuture.delayedExecutor(3, TimeUnit.SECONDS, Thread::startVirtualThread)
+          .execute(answer);
+      Configuration configuration =
+          withPort(
+              0,
+              "--raft.enabled",
+              "--raft.initial-cluster=node1=localhost:7000,n2=127.0.0.1:" + peer.getLocalPort(),
+              "--tls.enabled",
+              "--tls.cert-file=" + folder.resolve("cert.pem"),
+              "--tls.key-file=" + folder.resolve("key.pem"),
+              "--tls.ca-file=" + folder.resolve("ca.pem"));
+      List<Finding> findings =
+          new PeersCheck(configuration, new FixedRunningNodes(false, List.of())).check();
+      assertTrue(findings.getFirst().text().contains("answers over TLS"), findings::toString);
     }
   }
 
