@@ -130,6 +130,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   private final PreferenceHandover preference;
   private final RaftClusterAdmin cluster;
   private final SwapCompletion swap;
+  private final PeerRequestHandler handler;
   private volatile long releasedIndex = -1;
 
   /**
@@ -278,30 +279,27 @@ public final class RaftGroup implements ReplicatedLog, Replication {
             applied);
     Seed seed = options.isFirst() ? Seed.parse(network.origin()) : null;
     swap = new SwapCompletion(seed, identity, joinState, serving, current, peers, changes, threads);
-    network
-        .groups()
-        .add(
-            options.group(),
-            new PeerRequestHandler(
-                identity,
-                serving,
-                current,
-                router,
-                confirmation,
-                leases,
-                values,
-                network.debugTransport(),
-                gossip,
-                membership,
-                new JoinHandler(identity, joinState, current, supervisor),
-                snapshots,
-                transfers,
-                limit,
-                network.shardTransport(),
-                threads,
-                new EarlyElection(
-                    options.group(), node.nodeId(), current, threads, options.heartbeatTimeout()),
-                swap));
+    handler =
+        new PeerRequestHandler(
+            identity,
+            serving,
+            current,
+            router,
+            confirmation,
+            leases,
+            values,
+            network.debugTransport(),
+            gossip,
+            membership,
+            new JoinHandler(identity, joinState, current, supervisor),
+            snapshots,
+            transfers,
+            limit,
+            network.shardTransport(),
+            threads,
+            new EarlyElection(
+                options.group(), node.nodeId(), current, threads, options.heartbeatTimeout()),
+            swap);
   }
 
   @Override
@@ -395,6 +393,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     LogStart start =
         startup.open(
             ports,
+            () -> network.groups().add(options.group(), handler),
             oldest ->
                 events.snapshotTaken(
                     purgeLimit(oldest), logLimiter.isExceeded() ? 1 : RaftOptions.KEPT_ENTRIES));

@@ -54,12 +54,15 @@ public final class GroupStartup {
   /**
    * Loads the newest snapshot and starts the replica. Blocks.
    *
+   * @param answerPeers lets the group answer other nodes. It runs once the membership is read,
+   *     since a leader removes a member that reports none
    * @param listener learns of each snapshot that is taken later
    * @throws IOException if the disk fails
    */
-  public LogStart open(ReplicaPorts ports, SnapshotStore.Listener listener) throws IOException {
+  public LogStart open(ReplicaPorts ports, Runnable answerPeers, SnapshotStore.Listener listener)
+      throws IOException {
     try {
-      LogStart start = openKnown(ports, listener);
+      LogStart start = openKnown(ports, answerPeers, listener);
       if (start instanceof LogStart.Refused) {
         ports.snapshots().close(); // removes the value files of this start, before the process ends
       }
@@ -69,12 +72,14 @@ public final class GroupStartup {
     }
   }
 
-  private LogStart openKnown(ReplicaPorts ports, SnapshotStore.Listener listener)
+  private LogStart openKnown(
+      ReplicaPorts ports, Runnable answerPeers, SnapshotStore.Listener listener)
       throws IOException, NewerFormatException {
     if (isNamed()) {
       identity.markClusterNamed();
     }
     Member stored = identity.read();
+    answerPeers.run();
     if (stored != null && new ConfigurationFile(options.logFolder(stored.clusterId())).hasPeers()) {
       ports.snapshots().allowMissingValues();
     }
