@@ -69,6 +69,8 @@ final class KubernetesUndoIT {
 
       assertTrue(output.contains("item-999 "), output);
       assertEquals(before, list("shop"));
+      String versions = "kubectl -n shop get configmaps -l test -o jsonpath={..resourceVersion}";
+      assertEquals("1000", plane.shell(versions + " | xargs -n 1 | sort -u | wc -l").strip());
       Await.until(Rig.TIMEOUT, "a full cache", () -> controller.getStore().list().size() == 1_000);
     }
     plane.shell("kubectl -n shop label configmap item-0 writable=yes");
@@ -157,7 +159,8 @@ final class KubernetesUndoIT {
   }
 
   private static String revert(String prefix, Instant time) throws IOException {
-    return plane.shell("kvcli revert /registry/" + prefix + " --keep-created --yes --to " + time);
+    return plane.shell(
+        "kvcli revert /registry/" + prefix + " --keep-created --one-by-one --yes --to " + time);
   }
 
   /** Waits until the API server has compacted the present revision. */

@@ -47,6 +47,7 @@ final class PlanRun {
   private final PlanPreview preview;
   private final ChangeIds written = new ChangeIds();
   private Path path = Path.of(""); // of the saved plan, once the store is known
+  private boolean isOneByOne;
   private boolean isResumed;
   private long reverted;
   private long pendingRequests;
@@ -76,6 +77,12 @@ final class PlanRun {
     this.yes = yes;
     this.server = new UndoCalls(cli, encoding);
     this.preview = new PlanPreview(cli, encoding, dryRun);
+  }
+
+  /** Sets whether a new plan writes each key in a revision of its own. */
+  PlanRun oneByOne(boolean wanted) {
+    isOneByOne = wanted;
+    return this;
   }
 
   UndoCalls server() {
@@ -222,8 +229,9 @@ final class PlanRun {
         changes.add(((ObjectNode) change).without("new"));
       }
     }
-    if (!dryRun && !changes.isEmpty()) {
-      plan.add(PlainJson.of(Map.of("changes", changes)));
+    int step = isOneByOne ? 1 : changes.size();
+    for (int i = 0; !dryRun && i < changes.size(); i += step) {
+      plan.add(PlainJson.of(Map.of("changes", changes.subList(i, i + step))));
     }
   }
 

@@ -39,6 +39,11 @@ public final class RevertCommand implements Runnable {
       description = "keep the keys that were created since, also anew after a deletion")
   private boolean keepCreated;
 
+  @Option(
+      names = "--one-by-one",
+      description = "write each key in a revision of its own, as Kubernetes needs it")
+  private boolean oneByOne;
+
   @Option(names = "--dry-run", description = "show the whole plan, and change nothing")
   private boolean dryRun;
 
@@ -76,6 +81,7 @@ public final class RevertCommand implements Runnable {
       cli.hint(Revisions.bothCounts("--to", to));
     }
     new PlanRun(cli, PlanRun.Kind.REVERT, prefix, KeyEncoding.of(base64), dryRun, yes)
+        .oneByOne(oneByOne)
         .perform(
             run -> {
               if (moment == null) {

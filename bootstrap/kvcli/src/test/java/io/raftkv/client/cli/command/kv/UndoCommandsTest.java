@@ -69,6 +69,23 @@ final class UndoCommandsTest {
   }
 
   @Test
+  void oneByOneSendsEachKeyAlone() throws IOException {
+    var written = CannedServer.Reply.ok("{\"reverted\":1,\"skipped\":[]}");
+    try (CannedServer server =
+        CannedServer.responding(
+            request -> request.startsWith("POST") ? written : CannedServer.Reply.ok(PAGE))) {
+      Ended ended = run(server, "", "revert p --to 5 --one-by-one --yes");
+
+      assertTrue(ended.out().endsWith("Reverted 2 keys\n"), ended.toString());
+      assertEquals(
+          List.of(
+              "POST /revert {\"changes\":[" + DELETED + "]}",
+              "POST /revert {\"changes\":[{\"key\":\"b\",\"kind\":\"created\",\"old\":null}]}"),
+          server.requests().stream().filter(request -> request.startsWith("POST")).toList());
+    }
+  }
+
+  @Test
   void repeatsAPageOfUnknownOutcomeAndNamesSkippedKeys() throws IOException {
     Iterator<CannedServer.Reply> replies =
         List.of(
