@@ -48,7 +48,8 @@ final class PeersCheck implements Check {
             findings.add(reach("peer " + name, address, tls));
           }
         });
-    String member = String.join(", ", settings.value(Settings.JOIN_ADDR));
+    List<String> addresses = settings.value(Settings.JOIN_ADDR);
+    String member = String.join(", ", addresses);
     if (!member.isEmpty()) {
       findings.add(
           runningNodes.others().isEmpty()
@@ -57,7 +58,9 @@ final class PeersCheck implements Check {
                   "no node answers at " + member,
                   "start that node first, or name another member; a node tries to join until one"
                       + " answers")
-              : Finding.ok(Settings.JOIN_ADDR.name(), "a node answers at " + member));
+              : Finding.ok(
+                  Settings.JOIN_ADDR.name(),
+                  "a node answers at " + (addresses.size() > 1 ? "one of " : "") + member));
     }
     if (findings.isEmpty()) {
       findings.add(Finding.ok("peers", "the settings name no other node"));

@@ -215,4 +215,13 @@ final class NetworkChecksTest {
     running.add(new RunningNodes.Node("127.0.0.1:1", Duration.ZERO, List.of()));
     assertEquals("OK raft.join_addr", Checked.brief(check.check()));
   }
+
+  @Test
+  void oneAnswerDoesNotSpeakForAllMembersToJoin() {
+    Configuration joining =
+        withPort(0, "--raft.enabled", "--raft.join-addr=http://127.0.0.1:1,http://127.0.0.1:2");
+    var running = List.of(new RunningNodes.Node("127.0.0.1:2", Duration.ZERO, List.of()));
+    List<Finding> findings = new PeersCheck(joining, new FixedRunningNodes(false, running)).check();
+    assertTrue(findings.getFirst().text().contains("answers at one of "), findings::toString);
+  }
 }
