@@ -59,10 +59,10 @@ final class RecipeShell implements AutoCloseable {
     this.folder = folder;
     Files.writeString(
         folder.resolve("variables"),
-        "RAFTKV_SERVER=%s RAFTKV_API_KEY=%s JAVA_HOME='%s' PATH='%s:%s':$PATH KVTOOL_OPTS='%s'"
+        "RAFTKV_SERVER=%s %s JAVA_HOME='%s' PATH='%s:%s':$PATH KVTOOL_OPTS='%s'"
             .formatted(
                 server,
-                apiKey,
+                apiKey.isEmpty() ? "" : "RAFTKV_API_KEY=" + apiKey, // kvcli warns of an empty one
                 ServerProcess.javaHome(),
                 folder,
                 Distribution.FOLDER + "/bin",

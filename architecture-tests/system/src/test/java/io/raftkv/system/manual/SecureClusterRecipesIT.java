@@ -44,7 +44,7 @@ final class SecureClusterRecipesIT {
           "n" + n + ".example",
           site.address("127.0.0.1:808" + n) + ports.replace("127.0.0.1:", ","));
     }
-    page.prepare("unset ${!RAFTKV_SERVER*} RAFTKV_API_KEY");
+    page.prepare("unset ${!RAFTKV_SERVER*}");
     page.split("raftkv doctor");
     page.prepare("cp -rp prod/nodes/n1 .");
     page.run("raftkv doctor", "ok +settings");
