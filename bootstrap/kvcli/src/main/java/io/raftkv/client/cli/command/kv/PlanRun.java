@@ -79,7 +79,7 @@ final class PlanRun {
     this.preview = new PlanPreview(cli, encoding, dryRun);
   }
 
-  /** Sets whether a new plan writes each key in a revision of its own. */
+  /** Sets whether each key gets a revision of its own. A new plan keeps this for later runs. */
   PlanRun oneByOne(boolean wanted) {
     isOneByOne = wanted;
     return this;
@@ -229,10 +229,18 @@ final class PlanRun {
         changes.add(((ObjectNode) change).without("new"));
       }
     }
-    int step = isOneByOne ? 1 : changes.size();
-    for (int i = 0; !dryRun && i < changes.size(); i += step) {
-      plan.add(PlainJson.of(Map.of("changes", changes.subList(i, i + step))));
+    if (!dryRun) {
+      requestsFor(changes).forEach(plan::add);
     }
+  }
+
+  private List<byte[]> requestsFor(List<JsonNode> changes) {
+    List<byte[]> requests = new ArrayList<>();
+    int step = isOneByOne ? 1 : changes.size();
+    for (int i = 0; i < changes.size(); i += step) {
+      requests.add(PlainJson.of(Map.of("changes", changes.subList(i, i + step))));
+    }
+    return requests;
   }
 
   private void printPlan(PlanFile.Goal goal) {
@@ -254,7 +262,7 @@ final class PlanRun {
     String kept = "The plan stays in " + path + "; " + choices;
     int damaged;
     try {
-      damaged = plan.forEachPending(this::send);
+      damaged = plan.forEachPending(isOneByOne ? this::sendOneByOne : this::send);
     } catch (CliException error) {
       cli.hint(kept);
       throw new CliException(
@@ -290,6 +298,17 @@ final class PlanRun {
       cli.out().println("Reverted " + keys(reverted) + back);
     }
     cli.out().flush();
+  }
+
+  /** Splits a request, because an earlier run may have saved it with several keys. */
+  private boolean sendOneByOne(byte[] saved) {
+    List<JsonNode> changes = new ArrayList<>();
+    PlainJson.read(saved).path("changes").forEach(changes::add);
+    boolean isDone = true;
+    for (byte[] request : requestsFor(changes)) {
+      isDone &= send(request);
+    }
+    return isDone;
   }
 
   /** Sends a request, and returns whether it is done. */

@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests of {@code kvcli history}, {@code diff}, {@code revert} and {@code --at}. */
 final class UndoCommandsTest {
@@ -68,20 +70,27 @@ final class UndoCommandsTest {
     }
   }
 
-  @Test
-  void oneByOneSendsEachKeyAlone() throws IOException {
+  @ParameterizedTest
+  @CsvSource({"--one-by-one, --one-by-one", "--one-by-one, ''", "'', --one-by-one"})
+  void oneByOneSendsEachKeyAlone(String first, String second) throws IOException {
     var written = CannedServer.Reply.ok("{\"reverted\":1,\"skipped\":[]}");
+    var full = new CannedServer.Reply(507, "{\"code\":\"store_full\",\"error\":\"full\"}");
+    Iterator<CannedServer.Reply> replies = List.of(full, written, written).iterator();
     try (CannedServer server =
         CannedServer.responding(
-            request -> request.startsWith("POST") ? written : CannedServer.Reply.ok(PAGE))) {
-      Ended ended = run(server, "", "revert p --to 5 --one-by-one --yes");
+            request -> request.startsWith("POST") ? replies.next() : CannedServer.Reply.ok(PAGE))) {
+      assertTrue(run(server, "", "revert p --to 5 --yes " + first).err().contains("plan stays"));
+      Ended ended = run(server, "", "revert p --to 5 --yes " + second);
 
       assertTrue(ended.out().endsWith("Reverted 2 keys\n"), ended.toString());
       assertEquals(
           List.of(
               "POST /revert {\"changes\":[" + DELETED + "]}",
               "POST /revert {\"changes\":[{\"key\":\"b\",\"kind\":\"created\",\"old\":null}]}"),
-          server.requests().stream().filter(request -> request.startsWith("POST")).toList());
+          server.requests().stream()
+              .filter(request -> request.startsWith("POST"))
+              .skip(1)
+              .toList());
     }
   }
 
