@@ -133,7 +133,7 @@ public final class StatusGossip {
     forgetFormerMembers();
     ReplicaInfo info = current.info();
     noteLeadingAlone(info); // the leader of the others may depose this node before it reports
-    if (info != null && info.leads() && !identity.hasJoined()) {
+    if (info != null && info.leaderReady() && !identity.hasJoined()) {
       threads.work(() -> changeMember(Member::markedJoined));
     }
   }
@@ -324,7 +324,7 @@ public final class StatusGossip {
     ReplicaInfo info = current.info();
     if (info != null) {
       boolean fromLeader = report.nodeId().equals(info.leaderId());
-      if (fromLeader && report.members().contains(identity.nodeId()) && !identity.hasJoined()) {
+      if (fromLeader && hasCommittedThisNode(report) && !identity.hasJoined()) {
         threads.work(() -> changeMember(Member::markedJoined));
       }
       if (info.members().address(report.nodeId()) == null) {
@@ -339,6 +339,15 @@ public final class StatusGossip {
                 + " remove it from the cluster, move its folders away and let it join again");
       }
     }
+  }
+
+  /**
+   * Returns whether the report's members are committed, and include this node. The next leader may
+   * lack an entry that is not committed, and would take a node that has joined for a removed one.
+   */
+  private boolean hasCommittedThisNode(PeerStatus report) {
+    return report.members().contains(identity.nodeId())
+        && report.commitIndex() >= report.configurationIndex();
   }
 
   /**

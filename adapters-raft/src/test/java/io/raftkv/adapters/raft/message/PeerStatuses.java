@@ -16,6 +16,17 @@ public final class PeerStatuses {
   /** Returns the report of a node in term 3, whose log ends there and names these members. */
   public static PeerStatus of(
       String name, UUID cluster, String role, LogPosition end, List<String> members) {
+    return of(name, cluster, role, end, members, 0);
+  }
+
+  /** Returns such a report with a commit index. Entry n names the members if there are n. */
+  public static PeerStatus of(
+      String name,
+      UUID cluster,
+      String role,
+      LogPosition end,
+      List<String> members,
+      long committed) {
     return new PeerStatus(
         name,
         new Release("1", 9),
@@ -27,7 +38,7 @@ public final class PeerStatuses {
         role,
         3,
         end.index(),
-        0,
+        committed,
         0,
         members.size(),
         members,
