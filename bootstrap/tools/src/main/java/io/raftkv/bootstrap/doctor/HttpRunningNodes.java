@@ -16,6 +16,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -61,25 +62,26 @@ final class HttpRunningNodes implements RunningNodes {
 
   /**
    * Returns the other nodes that answer. The settings hold the members' hosts but not their HTTP
-   * ports, so this node's port is tried.
+   * ports, so this node's port is tried. On this node's host, that would be the node itself.
    */
   @Override
   public List<Node> others() {
     Set<URI> addresses = new LinkedHashSet<>();
     settings.value(Settings.JOIN_ADDR).forEach(member -> addresses.add(URI.create(member)));
     int port = settings.value(Settings.HTTP_ADDR).port();
-    settings
-        .value(Settings.INITIAL_CLUSTER)
-        .forEach(
-            (name, address) -> {
-              if (!name.equals(settings.value(Settings.NODE_ID))) {
-                String host = address.substring(0, address.lastIndexOf(':'));
-                addresses.add(URI.create(scheme + "://" + host + ":" + port));
-              }
-            });
+    Map<String, String> members = settings.value(Settings.INITIAL_CLUSTER);
+    String ownHost = hostOf(members.getOrDefault(settings.value(Settings.NODE_ID), ":"));
+    members.values().stream()
+        .map(HttpRunningNodes::hostOf)
+        .filter(host -> !host.equals(ownHost))
+        .forEach(host -> addresses.add(URI.create(scheme + "://" + host + ":" + port)));
     List<CompletableFuture<Optional<Node>>> probes = new ArrayList<>();
     addresses.forEach(uri -> probes.add(probe(sockets, uri)));
     return probes.stream().map(CompletableFuture::join).flatMap(Optional::stream).toList();
+  }
+
+  private static String hostOf(String address) {
+    return address.substring(0, address.lastIndexOf(':'));
   }
 
   private CompletableFuture<Optional<Node>> probe(@Nullable SSLSocketFactory tls, URI address) {

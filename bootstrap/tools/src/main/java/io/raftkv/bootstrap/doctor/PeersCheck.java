@@ -11,6 +11,7 @@ import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.net.URI;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -27,12 +28,18 @@ final class PeersCheck implements Check {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
   /** The first handshake of a node that has just started takes seconds on a busy machine. */
-  private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
 
   private final Configuration settings;
   private final RunningNodes runningNodes;
+  private final Duration answerTimeout;
 
   PeersCheck(Configuration configuration, RunningNodes runningNodes) {
+    this(configuration, runningNodes, ANSWER_TIMEOUT);
+  }
+
+  PeersCheck(Configuration configuration, RunningNodes runningNodes, Duration answerTimeout) {
+    this.answerTimeout = answerTimeout;
     this.settings = configuration;
     this.runningNodes = runningNodes;
   }
@@ -49,23 +56,26 @@ final class PeersCheck implements Check {
           }
         });
     List<String> addresses = settings.value(Settings.JOIN_ADDR);
-    String member = String.join(", ", addresses);
-    if (!member.isEmpty()) {
-      findings.add(
-          runningNodes.others().isEmpty()
-              ? Finding.warn(
-                  Settings.JOIN_ADDR.name(),
-                  "no node answers at " + member,
-                  "start that node first, or name another member; a node tries to join until one"
-                      + " answers")
-              : Finding.ok(
-                  Settings.JOIN_ADDR.name(),
-                  "a node answers at " + (addresses.size() > 1 ? "one of " : "") + member));
+    if (!addresses.isEmpty()) {
+      findings.add(reachMemberToJoin(addresses));
     }
     if (findings.isEmpty()) {
       findings.add(Finding.ok("peers", "the settings name no other node"));
     }
     return findings;
+  }
+
+  private Finding reachMemberToJoin(List<String> addresses) {
+    List<String> running = runningNodes.others().stream().map(RunningNodes.Node::address).toList();
+    List<String> answering =
+        addresses.stream().filter(url -> running.contains(URI.create(url).getAuthority())).toList();
+    return answering.isEmpty()
+        ? Finding.warn(
+            Settings.JOIN_ADDR.name(),
+            "no node answers at " + String.join(", ", addresses),
+            "start that node first, or name another member; a node tries to join until one answers")
+        : Finding.ok(
+            Settings.JOIN_ADDR.name(), "a node answers at " + String.join(", ", answering));
   }
 
   /** Returns the node's TLS; empty without it, or if another check reports its files. */
@@ -93,8 +103,13 @@ final class PeersCheck implements Check {
       long began = System.nanoTime();
       socket.connect(target, (int) CONNECT_TIMEOUT.toMillis());
       Duration connectTime = Duration.ofNanos(System.nanoTime() - began);
+      socket.setSoTimeout((int) answerTimeout.toMillis());
       if (tls.isPresent()) {
         shakeHands(socket, host, target.getPort(), tls.get());
+      } else {
+        // The system also accepts connections for a stopped process. Only a running one ends them.
+        socket.shutdownOutput();
+        var _ = socket.getInputStream().read();
       }
       return reached(peer, address, connectTime, tls.isPresent());
     } catch (SSLException e) {
@@ -118,13 +133,13 @@ final class PeersCheck implements Check {
     }
   }
 
-  private static Finding silent(String peer, String address, boolean connected) {
+  private Finding silent(String peer, String address, boolean connected) {
     return connected
         ? Finding.fail(
             peer,
             address
-                + " accepts connections, but did not answer a TLS handshake within "
-                + HANDSHAKE_TIMEOUT.toSeconds()
+                + " accepts connections, but did not answer within "
+                + answerTimeout.toSeconds()
                 + " s",
             "check that the node's process is neither stopped nor overloaded")
         : Finding.fail(
@@ -151,7 +166,6 @@ final class PeersCheck implements Check {
       throws IOException {
     try (SSLSocket secured =
         (SSLSocket) tls.context().getSocketFactory().createSocket(socket, host, port, false)) {
-      secured.setSoTimeout((int) HANDSHAKE_TIMEOUT.toMillis());
       SSLParameters parameters = secured.getSSLParameters();
       parameters.setEndpointIdentificationAlgorithm("HTTPS");
       parameters.setApplicationProtocols(new String[] {"h2"}); // nodes speak gRPC

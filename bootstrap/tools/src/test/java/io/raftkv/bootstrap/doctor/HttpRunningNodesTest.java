@@ -73,6 +73,19 @@ final class HttpRunningNodesTest {
   }
 
   @Test
+  void theNodeItselfIsNoOtherNode() throws IOException {
+    try (ServerSocket node = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+      Thread.startVirtualThread(() -> respond(node, "{\"service\":\"RaftKV\"}"));
+      var settings =
+          Checked.configuration(
+              "--server.http-addr=127.0.0.1:" + node.getLocalPort(),
+              "--raft.enabled",
+              "--raft.initial-cluster=node1=127.0.0.1:7000,n2=127.0.0.1:7002");
+      assertEquals(List.of(), new HttpRunningNodes(settings, InstantSource.fixed(now)).others());
+    }
+  }
+
+  @Test
   void anotherServiceIsNoNode() throws IOException {
     assertEquals(Optional.empty(), probe("<html>"));
     assertEquals(Optional.empty(), probe("{\"other\":{\"service\":\"RaftKV\"}}"));

@@ -107,8 +107,32 @@ final class NetworkChecksTest {
   }
 
   @Test
+  void aPeerThatOnlyTheSystemAnswersForIsAFailure() throws IOException {
+    try (ServerSocket stopped = listen()) {
+      Configuration configuration =
+          withPort(
+              0,
+              "--raft.enabled",
+              "--raft.initial-cluster=node1=localhost:7000,n2=127.0.0.1:" + stopped.getLocalPort());
+      List<Finding> findings =
+          new PeersCheck(
+                  configuration, new FixedRunningNodes(false, List.of()), Duration.ofMillis(50))
+              .check();
+      assertEquals("FAIL peer n2", Checked.brief(findings));
+      assertTrue(findings.getFirst().text().contains("accepts connections, but did not answer"));
+    }
+  }
+
+  @Test
   void unreachablePeersAreAWarning() throws IOException {
     try (ServerSocket peer = listen()) {
+      Thread.startVirtualThread(
+          new FutureTask<>(
+              () -> {
+                try (Socket connection = peer.accept()) {
+                  return connection.getInputStream().read();
+                }
+              }));
       Configuration configuration =
           withPort(
               0,
@@ -210,6 +234,7 @@ final class NetworkChecksTest {
   void theMemberToJoinIsAWarningUntilItRuns() {
     Configuration joining = withPort(0, "--raft.enabled", "--raft.join-addr=http://127.0.0.1:1");
     List<RunningNodes.Node> running = new ArrayList<>();
+    running.add(new RunningNodes.Node("another:1", Duration.ZERO, List.of()));
     PeersCheck check = new PeersCheck(joining, new FixedRunningNodes(false, running));
     assertTrue(check.check().toString().contains("start that node first"));
     running.add(new RunningNodes.Node("127.0.0.1:1", Duration.ZERO, List.of()));
@@ -222,6 +247,6 @@ final class NetworkChecksTest {
         withPort(0, "--raft.enabled", "--raft.join-addr=http://127.0.0.1:1,http://127.0.0.1:2");
     var running = List.of(new RunningNodes.Node("127.0.0.1:2", Duration.ZERO, List.of()));
     List<Finding> findings = new PeersCheck(joining, new FixedRunningNodes(false, running)).check();
-    assertTrue(findings.getFirst().text().contains("answers at one of "), findings::toString);
+    assertEquals("a node answers at http://127.0.0.1:2", findings.getFirst().text());
   }
 }
