@@ -12,14 +12,16 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 
 /**
  * Runs seeds, and adds up what they reach. Two runs must never overlap in one JVM: a virtual thread
  * of one could wait for a lock of the JVM that the other holds.
  */
 final class Campaign {
-  /** The real time after which a run counts as blocked. Most runs need a hundredth. */
-  private static final Duration RUN_MAX = Duration.ofMinutes(2);
+  /** The real time after which a run counts as blocked, if its simulated time has stood still. */
+  private static final Duration STANDSTILL_MAX = Duration.ofMinutes(2);
 
   private final Map<RareEvent, Long> counts = new EnumMap<>(RareEvent.class);
   private final List<Long> usefulSeeds = new ArrayList<>();
@@ -28,11 +30,13 @@ final class Campaign {
 
   /** Runs a seed, and throws if a rule is broken. */
   void run(long seed) throws InterruptedException {
-    FutureTask<List<Simulation.Result>> run = new FutureTask<>(() -> Simulation.run(seed));
+    AtomicReference<LongSupplier> time = new AtomicReference<>(() -> 0);
+    FutureTask<List<Simulation.Result>> run =
+        new FutureTask<>(() -> Simulation.run(seed, simulator -> time.set(simulator::nanos)));
     Thread thread = Thread.ofPlatform().daemon().start(run);
     try {
       int reached = counts.size();
-      for (Simulation.Result result : run.get(RUN_MAX.toSeconds(), TimeUnit.SECONDS)) {
+      for (Simulation.Result result : await(run, time)) {
         simulated = simulated.plus(result.simulated());
         result.counts().forEach((event, count) -> counts.merge(event, count, Long::sum));
       }
@@ -46,6 +50,21 @@ final class Campaign {
       AssertionError blocked = new AssertionError("a task that must not block or loop does so", e);
       blocked.setStackTrace(thread.getStackTrace());
       throw blocked;
+    }
+  }
+
+  /** Some seeds take half a minute on an idle machine, so their whole duration has no limit. */
+  private static <T> T await(FutureTask<T> run, AtomicReference<LongSupplier> time)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    while (true) {
+      long before = time.get().getAsLong();
+      try {
+        return run.get(STANDSTILL_MAX.toSeconds(), TimeUnit.SECONDS);
+      } catch (TimeoutException e) {
+        if (time.get().getAsLong() == before) {
+          throw e;
+        }
+      }
     }
   }
 

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -65,16 +66,22 @@ final class Simulation {
    * @throws AssertionError with a shortened trace, if a rule is broken
    */
   static List<Result> run(long seed) {
+    return run(seed, _ -> {});
+  }
+
+  /** Runs a seed, and passes each cluster's simulator to the observer before it begins. */
+  static List<Result> run(long seed, Consumer<Simulator> observer) {
     Simulator simulator = new Simulator(seed);
+    observer.accept(simulator);
     Simulation first = new Simulation(seed, simulator, Settings.draw(simulator.random()), null);
     Result result = first.run();
     if (first.lastBackup == null
         || !simulator.random().chance(first.settings.hasShards() ? 0.2 : 0.8)) {
       return List.of(result);
     }
-    return List.of(
-        result,
-        new Simulation(seed, simulator.successor(), first.settings, first.lastBackup).run());
+    Simulator successor = simulator.successor();
+    observer.accept(successor);
+    return List.of(result, new Simulation(seed, successor, first.settings, first.lastBackup).run());
   }
 
   private Result run() {

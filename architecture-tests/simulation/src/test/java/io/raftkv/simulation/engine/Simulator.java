@@ -24,7 +24,7 @@ public final class Simulator {
   private final Trace trace = new Trace(this::nanos);
   private final Map<RareEvent, Long> counts = new EnumMap<>(RareEvent.class);
   private @Nullable Thread thread; // the one that runs the events
-  private long nanos;
+  private volatile long nanos; // another thread checks that it advances
   private long scheduled;
   private long digest;
   private @Nullable Throwable failure;
