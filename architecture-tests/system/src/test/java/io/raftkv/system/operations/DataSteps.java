@@ -9,6 +9,8 @@ import io.raftkv.system.harness.ClusterNode;
 import io.raftkv.system.harness.NodeClient;
 import io.raftkv.system.harness.ShardAdmin;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,10 +20,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The procedures that undo or erase writes in a running store. */
 record DataSteps(Deployment deployment, Mistake mistake) {
   private static final String COMPACT = "/admin/compact";
+  private static final String SET_ASIDE = ".*\\.rkv\\.bad.*|wal\\.migrated-.*|lost-writes";
 
   /** Deletes a prefix by accident, writes on, and reverts the prefix. */
   void revert() throws IOException {
@@ -68,6 +72,12 @@ record DataSteps(Deployment deployment, Mistake mistake) {
 
   /** Erases a leaked secret as docs/values-on-disk.md says, and searches all nodes for it. */
   void erase() throws IOException {
+    for (ClusterNode node : deployment.running()) {
+      for (Path copy : filesSetAside(node)) {
+        deployment.note("delete " + node.folder().relativize(copy) + " of " + node);
+        ClusterNode.delete(copy);
+      }
+    }
     Clients clients = deployment.clients();
     String key = pick(deployment.random(), Clients.PREFIXES) + "secret-" + UUID.randomUUID();
     String secret = clients.value();
@@ -107,6 +117,20 @@ record DataSteps(Deployment deployment, Mistake mistake) {
           !node.client().get("/keys/" + key + "?at=" + leaked).body().equals(secret),
           node + " serves the secret after a complete erasure");
     }
+  }
+
+  /** Returns the files that earlier steps have left to the operator. No erasure ends with them. */
+  private static List<Path> filesSetAside(ClusterNode node) {
+    return Await.value(
+        Site.TIMEOUT,
+        "a listing",
+        () -> {
+          try (Stream<Path> files = Files.walk(node.folder())) {
+            return files.filter(file -> file.toFile().getName().matches(SET_ASIDE)).toList();
+          } catch (UncheckedIOException removedMeanwhile) {
+            return null;
+          }
+        });
   }
 
   private static List<Path> filesWith(String secret, ClusterNode node) {
