@@ -19,6 +19,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.util.Arrays;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.logging.log4j.LogManager;
@@ -54,6 +55,7 @@ public final class PeerListener implements AutoCloseable {
   private final Service service;
   private final LegacyHandler legacyHandler;
   private final Set<AutoCloseable> open = ConcurrentHashMap.newKeySet();
+  private final CompletableFuture<Boolean> acceptEnded = new CompletableFuture<>();
 
   /** Handles the requests of other nodes. */
   public interface Service {
@@ -118,7 +120,14 @@ public final class PeerListener implements AutoCloseable {
     }
     PeerListener port =
         new PeerListener(listening, limit, security, threads, service, legacyHandler);
-    threads.start(port::accept);
+    threads.start(
+        () -> {
+          try {
+            port.accept();
+          } finally {
+            port.acceptEnded.complete(true);
+          }
+        });
     return port;
   }
 
@@ -230,6 +239,8 @@ public final class PeerListener implements AutoCloseable {
     } catch (IOException e) {
       LOG.warn("the port for other nodes was not closed cleanly", e);
     }
+    // The system keeps the port open until the thread that waits in accept() has woken up.
+    var _ = acceptEnded.join();
     for (AutoCloseable session : open) {
       try {
         session.close();

@@ -20,6 +20,7 @@ import io.raftkv.application.budget.SharedLimit;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
@@ -285,6 +286,23 @@ final class PeerConnectionTest {
             (connection, first, tls, ended) -> connection.close())) {
       assertEquals(2, sendRequest(ECHO, new byte[2]).join().length);
       assertEquals(number, again.number());
+    }
+  }
+
+  /** Each round is one chance that the listener's thread is still in the system's accept. */
+  @Test
+  void aClosedPortRefusesAtOnce() throws IOException {
+    InetAddress host = InetAddress.getLoopbackAddress();
+    for (int round = 0; round < 200; round++) {
+      ConnectionLimit limit = new ConnectionLimit(8, 0, System::nanoTime);
+      PeerListener closing =
+          PeerListener.open(
+              new InetSocketAddress(host, 0), limit, null, threads, this::response, mock());
+      try (closing;
+          var caller = new PeerConnection("127.0.0.1:" + closing.number(), null, threads, unsent)) {
+        caller.dial().close();
+      }
+      assertThrows(ConnectException.class, () -> new Socket(host, closing.number()).close());
     }
   }
 
