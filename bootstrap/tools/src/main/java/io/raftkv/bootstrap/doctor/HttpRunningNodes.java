@@ -9,6 +9,8 @@ import io.raftkv.bootstrap.http.NodeResponse;
 import io.raftkv.bootstrap.tls.NodeTls;
 import io.raftkv.trust.TlsException;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -75,9 +77,27 @@ final class HttpRunningNodes implements RunningNodes {
         .map(HttpRunningNodes::hostOf)
         .filter(host -> !host.equals(ownHost))
         .forEach(host -> addresses.add(URI.create(scheme + "://" + host + ":" + port)));
+    addresses.removeIf(this::isOwn); // all nodes may have the same list of members to join
     List<CompletableFuture<Optional<Node>>> probes = new ArrayList<>();
     addresses.forEach(uri -> probes.add(probe(sockets, uri)));
     return probes.stream().map(CompletableFuture::join).flatMap(Optional::stream).toList();
+  }
+
+  /** Returns whether this node listens at the address. */
+  private boolean isOwn(URI address) {
+    HostPort own = settings.value(Settings.HTTP_ADDR);
+    try {
+      int port = address.getPort() < 0 ? address.toURL().getDefaultPort() : address.getPort();
+      if (port != own.port()) {
+        return false;
+      }
+      InetAddress host = InetAddress.getByName(address.toURL().getHost());
+      return own.isEveryInterface()
+          ? host.isLoopbackAddress() || NetworkInterface.getByInetAddress(host) != null
+          : host.equals(InetAddress.getByName(own.host()));
+    } catch (IOException unknownHost) {
+      return false; // the request to it fails, too
+    }
   }
 
   private static String hostOf(String address) {

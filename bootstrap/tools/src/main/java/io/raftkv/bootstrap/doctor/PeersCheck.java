@@ -72,7 +72,7 @@ final class PeersCheck implements Check {
     return answering.isEmpty()
         ? Finding.warn(
             Settings.JOIN_ADDR.name(),
-            "no node answers at " + String.join(", ", addresses),
+            "no node answers at " + String.join(", ", addresses) + "; this node does not count",
             "start that node first, or name another member; a node tries to join until one answers")
         : Finding.ok(
             Settings.JOIN_ADDR.name(), "a node answers at " + String.join(", ", answering));

@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the probe of a node over TLS, whose certificate does not name the loopback address. */
 final class HttpRunningNodesTest {
@@ -82,6 +84,22 @@ final class HttpRunningNodesTest {
               "--raft.enabled",
               "--raft.initial-cluster=node1=127.0.0.1:7000,n2=127.0.0.1:7002");
       assertEquals(List.of(), new HttpRunningNodes(settings, InstantSource.fixed(now)).others());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"127.0.0.1, 0", "localhost, 0", "0.0.0.0, 0", "127.0.0.2, 1"})
+  void anAddressToJoinCountsOnlyIfThisNodeDoesNotListenThere(String ownHost, int others)
+      throws IOException {
+    try (ServerSocket node = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+      Thread.startVirtualThread(() -> respond(node, "{\"service\":\"RaftKV\"}"));
+      var settings =
+          Checked.configuration(
+              "--server.http-addr=" + ownHost + ":" + node.getLocalPort(),
+              "--raft.enabled",
+              "--raft.join-addr=http://127.0.0.1:" + node.getLocalPort());
+      var nodes = new HttpRunningNodes(settings, InstantSource.fixed(now));
+      assertEquals(others, nodes.others().size());
     }
   }
 
