@@ -3,8 +3,8 @@
  * folder that SICK_MACHINE names has the orders, as symbolic links, which are read and replaced atomically:
  *   delay     points to the milliseconds that each sync takes
  *   broken    lets all syncs fail
- *   glitch    lets the next sync fail, which removes the link
- *   hang      lets syncs wait until this link is gone, except that of a glitch
+ *   glitch    points to a part of a path. The next sync of such a file fails, which removes the link
+ *   hang      lets syncs wait until this link is gone, except while a glitch is pending
  *   ahead     points to the seconds by which the wall clock is ahead
  */
 #define _GNU_SOURCE
@@ -12,6 +12,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/syscall.h>
 #include <time.h>
 #include <unistd.h>
@@ -19,6 +20,16 @@
 static const char *order(char path[4096], const char *name) {
   snprintf(path, 4096, "%s/%s", getenv("SICK_MACHINE"), name);
   return path;
+}
+
+static int takes_glitch(int file) {
+  char path[4096];
+  char part[256] = {0};
+  char descriptor[32];
+  char name[4096] = {0};
+  snprintf(descriptor, sizeof descriptor, "/proc/self/fd/%d", file);
+  return readlink(order(path, "glitch"), part, sizeof part - 1) > 0 &&
+         readlink(descriptor, name, sizeof name - 1) > 0 && strstr(name, part) != NULL && unlink(path) == 0;
 }
 
 static int sick_sync(long call, int file) {
@@ -33,7 +44,7 @@ static int sick_sync(long call, int file) {
   while (readlink(order(path, "hang"), text, 1) > 0 && readlink(order(path, "glitch"), text, 1) < 0) {
     usleep(10000);
   }
-  if (readlink(order(path, "broken"), text, 1) > 0 || unlink(order(path, "glitch")) == 0) {
+  if (readlink(order(path, "broken"), text, 1) > 0 || takes_glitch(file)) {
     errno = EIO;
     return -1;
   }

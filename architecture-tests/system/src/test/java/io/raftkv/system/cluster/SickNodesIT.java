@@ -118,7 +118,7 @@ final class SickNodesIT {
     try (SteadyWriter writer = new SteadyWriter("failed-", others)) {
       writer.awaitAcknowledged(20);
 
-      diskOf(broken).failNextSync();
+      diskOf(broken).failNextLogSync();
 
       Await.until(
           timeout.dividedBy(2), "another node leads", () -> others.contains(cluster.leaderNow()));

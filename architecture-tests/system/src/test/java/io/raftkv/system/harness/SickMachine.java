@@ -42,7 +42,12 @@ public final class SickMachine {
   }
 
   public void failNextSync() throws IOException {
-    Files.createSymbolicLink(orders.resolve("glitch"), Path.of("yes"));
+    Files.createSymbolicLink(orders.resolve("glitch"), Path.of("/"));
+  }
+
+  /** Lets the next sync of a Raft log's open segment fail. Other files may be synced before it. */
+  public void failNextLogSync() throws IOException {
+    Files.createSymbolicLink(orders.resolve("glitch"), Path.of("log_inprogress_"));
   }
 
   /** Returns whether {@link #failNextSync} has taken effect. */
@@ -50,10 +55,10 @@ public final class SickMachine {
     return Files.notExists(orders.resolve("glitch"), LinkOption.NOFOLLOW_LINKS);
   }
 
-  /** Lets the next sync fail, and all later ones wait for the repair. */
+  /** Lets the next sync of a Raft log fail, and all later syncs wait for the repair. */
   public void hangAfterFailedSync() throws IOException {
     Files.createSymbolicLink(orders.resolve("hang"), Path.of("yes"));
-    failNextSync(); // which releases one waiting sync
+    failNextLogSync(); // which releases the waiting syncs
   }
 
   public void failAllSyncs() throws IOException {
