@@ -92,6 +92,9 @@ final class HttpRunningNodes implements RunningNodes {
         return false;
       }
       InetAddress host = InetAddress.getByName(address.toURL().getHost());
+      if (host.isAnyLocalAddress()) {
+        return true; // a connection to 0.0.0.0 goes to this machine
+      }
       return own.isEveryInterface()
           ? host.isLoopbackAddress() || NetworkInterface.getByInetAddress(host) != null
           : host.equals(InetAddress.getByName(own.host()));

@@ -88,16 +88,22 @@ final class HttpRunningNodesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"127.0.0.1, 0", "localhost, 0", "0.0.0.0, 0", "127.0.0.2, 1"})
-  void anAddressToJoinCountsOnlyIfThisNodeDoesNotListenThere(String ownHost, int others)
-      throws IOException {
+  @CsvSource({
+    "127.0.0.1, 127.0.0.1, 0",
+    "localhost, 127.0.0.1, 0",
+    "0.0.0.0, 127.0.0.1, 0",
+    "127.0.0.1, 0.0.0.0, 0",
+    "127.0.0.2, 127.0.0.1, 1"
+  })
+  void anAddressToJoinCountsOnlyIfThisNodeDoesNotListenThere(
+      String ownHost, String joinHost, int others) throws IOException {
     try (ServerSocket node = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
       Thread.startVirtualThread(() -> respond(node, "{\"service\":\"RaftKV\"}"));
       var settings =
           Checked.configuration(
               "--server.http-addr=" + ownHost + ":" + node.getLocalPort(),
               "--raft.enabled",
-              "--raft.join-addr=http://127.0.0.1:" + node.getLocalPort());
+              "--raft.join-addr=http://" + joinHost + ":" + node.getLocalPort());
       var nodes = new HttpRunningNodes(settings, InstantSource.fixed(now));
       assertEquals(others, nodes.others().size());
     }
