@@ -101,6 +101,8 @@ final class PatchRatis {
     String members = IMPL + "Configurations";
     redirect(server, "appendEntriesAsync", "ServerState.updateConfiguration", members);
     redirect(server, "notifyTruncatedLogEntry", "ServerState.truncate", members);
+    String store = "writeRaftConfiguration";
+    redirect(IMPL + "ServerState", store, "RaftStorageImpl." + store, members);
 
     clear(ACC_PRIVATE, IMPL + "LeaderStateImpl", "updateCommit", "updateSenders", "currentTerm");
     clear(ACC_PRIVATE, IMPL + "RaftServerImpl", "lifeCycle", "serverExecutor", "clientExecutor");

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.impl.Configurations;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * no checksum, so it is compared with the entries of a scan. For one thread.
  */
 public final class ConfigurationFile {
-  private static final String NAME = "raft-meta.conf";
+  private static final String NAME = Configurations.FILE;
 
   private final Path path;
   private @Nullable LogEntryProto stored;

@@ -318,6 +318,9 @@ final class ReplicaStateMachine extends BaseStateMachine {
 
   @Override
   public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto failedEntry) {
+    if (failedEntry != null && failedEntry.hasConfigurationEntry()) {
+      stuck = true; // after a later snapshot, the next replica would not store these members
+    }
     events.logFailed(cause);
   }
 

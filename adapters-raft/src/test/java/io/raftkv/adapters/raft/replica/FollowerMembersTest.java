@@ -1,11 +1,18 @@
 package io.raftkv.adapters.raft.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.Mockito.timeout;
+import static org.mockito.Mockito.verify;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -37,5 +44,20 @@ final class FollowerMembersTest extends ReplicaTestCase {
 
       assertEquals(expected, divisionOf(replica).getRaftConf().getLogEntryIndex(), name);
     }
+  }
+
+  @Test
+  void membersThatCannotBeStoredFailTheLogAndAreNotApplied() throws Exception {
+    long before = applied.get();
+    try (Replica replica = create(Duration.ofHours(1))) {
+      Path log = divisionOf(replica).getRaftStorage().getStorageDir().getCurrentDir().toPath();
+      Files.createDirectories(log.resolve("raft-meta.conf.tmp/obstacle"));
+
+      var two = append(1).addEntries(first(1)).addEntries(first(1).setIndex(1));
+      assertEquals(AppendResult.SUCCESS, send(two.setLeaderCommit(1)));
+
+      verify(events, timeout(30_000).times(2)).logFailed(any(IOException.class));
+    }
+    assertEquals(before, applied.get());
   }
 }

@@ -63,6 +63,8 @@ abstract class ReplicaTestCase {
   final ReplicatedState state = mock();
   final BatchCodec codec = mock();
   final VoteLimit limit = new VoteLimit();
+  final AppliedIndex applied = new AppliedIndex();
+  final ReplicaEvents events = mock();
   @TempDir Path folder;
   long admitted = -1;
   int entryBytesMax = 1 << 16;
@@ -95,7 +97,7 @@ abstract class ReplicaTestCase {
             LogPosition.NONE,
             admitted),
         new ReplicaPorts(
-            state, mock(), codec, InvertingCipher.NONE, new AppliedIndex(), limit, mock(), mock()),
+            state, mock(), codec, InvertingCipher.NONE, applied, limit, mock(), events),
         new ReplicaNetwork("n1:1", "shard-1", groups, connections),
         recovered,
         MEMBERS);

@@ -1,5 +1,6 @@
 package org.apache.ratis.server.impl;
 
+import java.io.File;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -10,6 +11,9 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageImpl;
+import org.apache.ratis.util.AtomicFileOutputStream;
 
 /**
  * Corrects what Ratis does when the members change, above all for listeners, which are our
@@ -17,6 +21,9 @@ import org.apache.ratis.server.protocol.TermIndex;
  * state.
  */
 public final class Configurations {
+  /** The file beside the log with the last change of members that the node has applied. */
+  public static final String FILE = "raft-meta.conf";
+
   private Configurations() {}
 
   /**
@@ -102,6 +109,20 @@ public final class Configurations {
       known++;
     }
     state.updateConfiguration(entries.subList(known, entries.size()));
+  }
+
+  /**
+   * Stores an applied change of members, and reports an error as a failure of the log. Ratis would
+   * go on, and a restart after the purge of the entry would bring back the former members.
+   */
+  static void writeRaftConfiguration(
+      RaftStorageImpl storage, LogEntryProto entry, ServerState state) {
+    File log = ((RaftStorage) storage).getStorageDir().getCurrentDir();
+    try (var file = new AtomicFileOutputStream(new File(log, FILE))) {
+      file.write(entry.toByteArray());
+    } catch (IOException e) {
+      state.server.getStateMachine().event().notifyLogFailed(e, entry);
+    }
   }
 
   /**
