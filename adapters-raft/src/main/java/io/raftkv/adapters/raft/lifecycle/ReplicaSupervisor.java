@@ -371,7 +371,7 @@ public final class ReplicaSupervisor {
     long at = applied.get();
     String leader = replica.leaderId();
     PeerStatus report = leader == null ? null : reports.recent(leader);
-    boolean isBusy = serving.refusal() == Refusal.RECOVERING && !replica.hasUnusedSnapshot();
+    boolean isBusy = serving.refusal() == Refusal.RECOVERING;
     boolean behind = report != null && report.commitIndex() > at && !isBusy;
     return stall.check(behind, at, System.nanoTime());
   }

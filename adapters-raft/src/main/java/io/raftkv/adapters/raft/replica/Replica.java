@@ -170,6 +170,7 @@ public final class Replica implements Closeable {
             open,
             new StoredEntries(cipher),
             flushIndex,
+            stateMachine::fetchedFor,
             stateMachine.commits(),
             events::ruleBroken);
   }
@@ -225,14 +226,6 @@ public final class Replica implements Closeable {
   public boolean isOpen() {
     RaftServer.Division open = division;
     return open != null && open.getInfo().isAlive();
-  }
-
-  /**
-   * Returns whether a fetched snapshot waits to be installed. Ratis refuses all entries until the
-   * leader asks about the snapshot again, which a new leader with a longer log never does.
-   */
-  public boolean hasUnusedSnapshot() {
-    return stateMachine.hasUnusedSnapshot();
   }
 
   /** Returns whether {@link #info} would return something. Does not read the log. */

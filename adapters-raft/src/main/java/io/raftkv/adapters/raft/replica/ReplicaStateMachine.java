@@ -67,7 +67,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
   private volatile RaftServer.@Nullable Division division;
   private volatile @Nullable CacheTrimmer cache; // null until the log is open
   private volatile boolean stuck;
-  private volatile boolean hasUnusedSnapshot;
+  private volatile @Nullable TermIndex fetchedFor;
   private @Nullable StoredValue unreadable; // apply thread only
 
   /**
@@ -332,18 +332,19 @@ final class ReplicaStateMachine extends BaseStateMachine {
         .fetchSnapshot(leader, first.getIndex())
         .thenApply(
             view -> {
-              hasUnusedSnapshot = view != null;
+              fetchedFor = view == null ? null : first;
               return view == null ? null : positionOf(view);
             });
   }
 
-  boolean hasUnusedSnapshot() {
-    return hasUnusedSnapshot;
+  /** Returns the first entry of the notice whose snapshot waits to be installed; null if none. */
+  @Nullable TermIndex fetchedFor() {
+    return fetchedFor;
   }
 
   @Override
   public void pause() {
-    hasUnusedSnapshot = false;
+    fetchedFor = null;
     getLifeCycle().transition(LifeCycle.State.PAUSING);
     getLifeCycle().transition(LifeCycle.State.PAUSED);
   }

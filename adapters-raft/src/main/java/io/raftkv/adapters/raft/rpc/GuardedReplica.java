@@ -10,6 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.ratis.grpc.server.GroupsService;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
@@ -27,9 +28,11 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.Elections;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.function.CheckedSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A wrapper through which Raft's messages of both transports reach a replica. It adds the rules
@@ -53,6 +56,7 @@ final class GuardedReplica implements GroupsService.Replica {
   private final RaftServer.Division division;
   private final StoredEntries stored;
   private final LongSupplier flushIndex;
+  private final Supplier<@Nullable TermIndex> fetchedFor;
   private final PeerHandler handler;
   private final SafetyCheck safety;
   private final LeaderCheck leaders;
@@ -78,6 +82,8 @@ final class GuardedReplica implements GroupsService.Replica {
    *
    * @param division the replica itself, within the server
    * @param flushIndex returns the index up to which the disk has the log's present entries
+   * @param fetchedFor returns the first entry of the notice whose snapshot is fetched, but not
+   *     installed; null if there is none
    * @param ofNode a view of all replicas of this node, which share the limit for unapplied entries
    * @param backlogBytes returns that limit
    */
@@ -86,6 +92,7 @@ final class GuardedReplica implements GroupsService.Replica {
       RaftServer.Division division,
       StoredEntries stored,
       LongSupplier flushIndex,
+      Supplier<@Nullable TermIndex> fetchedFor,
       PeerHandler handler,
       SafetyCheck safety,
       LeaderCheck leaders,
@@ -96,6 +103,7 @@ final class GuardedReplica implements GroupsService.Replica {
     this.division = division;
     this.stored = stored;
     this.flushIndex = flushIndex;
+    this.fetchedFor = fetchedFor;
     this.handler = handler;
     this.safety = safety;
     this.leaders = leaders;
@@ -226,6 +234,7 @@ final class GuardedReplica implements GroupsService.Replica {
   private CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
       throws IOException {
     leaders.check(request);
+    installFetchedSnapshot(request);
     if (!request.hasPreviousLog() && request.getEntriesCount() > 0) {
       SnapshotInfo snapshot = division.getStateMachine().getLatestSnapshot();
       long next = snapshot == null ? 0 : snapshot.getIndex() + 1;
@@ -247,6 +256,23 @@ final class GuardedReplica implements GroupsService.Replica {
           }
           return response;
         });
+  }
+
+  /**
+   * Repeats the notice of a fetched snapshot in the name of the request's leader. Ratis installs
+   * the snapshot only for a further notice, and refuses all entries until then. A leader sends none
+   * if its log seems to reach back far enough.
+   */
+  private void installFetchedSnapshot(AppendEntriesRequestProto request) throws IOException {
+    TermIndex first = fetchedFor.get();
+    if (first != null) {
+      InstallSnapshotRequestProto.Builder repeated =
+          InstallSnapshotRequestProto.newBuilder()
+              .setServerRequest(request.getServerRequest())
+              .setLeaderTerm(request.getLeaderTerm());
+      repeated.getNotificationBuilder().setFirstAvailableTermIndex(first.toProto());
+      var _ = handleNotice(repeated.build());
+    }
   }
 
   /**

@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.ratis.grpc.server.GroupsService;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
@@ -63,6 +64,8 @@ public final class PeerGroups implements GroupsService.Groups {
    * Passes Raft's messages for the cluster to this replica of the group from now on.
    *
    * @param flushIndex returns the index up to which the disk has the log's present entries
+   * @param fetchedFor returns the first entry of the notice whose snapshot is fetched, but not
+   *     installed; null if there is none
    * @param stop takes the node out of service, with the rule of Raft that the replica has broken
    */
   public void open(
@@ -72,6 +75,7 @@ public final class PeerGroups implements GroupsService.Groups {
       RaftServer.Division division,
       StoredEntries stored,
       LongSupplier flushIndex,
+      Supplier<@Nullable TermIndex> fetchedFor,
       LeaderCheck leaders,
       Consumer<String> stop) {
     PeerHandler handler = handlers.get(name);
@@ -83,6 +87,7 @@ public final class PeerGroups implements GroupsService.Groups {
               division,
               stored,
               flushIndex,
+              fetchedFor,
               handler,
               new SafetyCheck(stop),
               leaders,

@@ -77,6 +77,7 @@ final class PeerEndpointTest {
         division,
         new StoredEntries(InvertingCipher.NONE),
         () -> 0,
+        () -> null,
         mock(),
         _ -> {});
     nodes.serve(groups, null);

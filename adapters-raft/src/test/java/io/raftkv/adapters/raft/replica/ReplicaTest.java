@@ -1,7 +1,6 @@
 package io.raftkv.adapters.raft.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.mockito.AdditionalAnswers.answerVoid;
@@ -286,29 +285,49 @@ final class ReplicaTest {
     return endpoint().installSnapshot(request.setNotification(first).build()).getResult();
   }
 
-  private void fetchSnapshot(long term) throws IOException {
+  private void fetchSnapshot(long term) throws Exception {
     CompletableFuture<@Nullable AppliedState> fetched = new CompletableFuture<>();
     when(events.fetchSnapshot(any(), anyLong())).thenReturn(fetched);
     assertEquals(InstallSnapshotResult.IN_PROGRESS, notifyOfSnapshot(term));
-    assertFalse(replica.hasUnusedSnapshot());
+    assertEquals(AppendResult.INCONSISTENCY, heartbeat(term));
     newest = view(200);
     fetched.complete(newest);
   }
 
   @Test
-  void aSnapshotIsInUseOnceItsLeaderHasAskedAgain() throws IOException {
+  void aSnapshotIsInUseOnceItsLeaderHasAskedAgain() throws Exception {
     fetchSnapshot(1);
     assertEquals(InstallSnapshotResult.SNAPSHOT_INSTALLED, notifyOfSnapshot(1));
-    assertFalse(replica.hasUnusedSnapshot());
     await(() -> applied.get() == 200);
   }
 
   @Test
-  void aSnapshotThatTheNextLeaderIgnoresIsInstalledByARestart() throws Exception {
+  void aSnapshotIsInUseEvenIfTheNextLeaderNeverAsks() throws Exception {
     fetchSnapshot(1);
-    assertEquals(AppendResult.INCONSISTENCY, heartbeat(2));
-    assertTrue(replica.hasUnusedSnapshot());
+    assertEquals(201, appendAfterSnapshot(2).get(SECONDS, TimeUnit.SECONDS).getMatchIndex());
+    await(() -> applied.get() == 200);
+    verify(state).install(any(), eq(newest));
+    verify(events).fetchSnapshot(any(), anyLong());
+  }
 
+  @Test
+  void aLeaderThatAsksAfterItsHeartbeatHasInstalledTheSnapshotLearnsOfIt() throws Exception {
+    fetchSnapshot(1);
+    assertEquals(AppendResult.SUCCESS, heartbeat(1));
+    assertEquals(InstallSnapshotResult.ALREADY_INSTALLED, notifyOfSnapshot(1));
+    await(() -> applied.get() == 200);
+  }
+
+  @Test
+  void aDeposedLeaderInstallsNoSnapshot() throws Exception {
+    fetchSnapshot(2);
+    assertEquals(AppendResult.NOT_LEADER, heartbeat(1));
+    assertEquals(InstallSnapshotResult.SNAPSHOT_INSTALLED, notifyOfSnapshot(2));
+  }
+
+  @Test
+  void aFetchedSnapshotIsInstalledByARestart() throws Exception {
+    fetchSnapshot(1);
     replica.close();
     replica = open(true);
     verify(state).install(any(), eq(newest));

@@ -48,6 +48,7 @@ final class GuardedReplicaTest {
           division,
           new StoredEntries(InvertingCipher.NONE),
           () -> -1,
+          () -> null,
           mock(),
           new SafetyCheck(_ -> {}),
           leaders,

@@ -128,6 +128,7 @@ final class RaftRpcHandlerTest {
           flushIndexReads.incrementAndGet();
           return flushIndex.get();
         },
+        () -> null,
         mock(),
         violations::add);
   }

@@ -105,6 +105,7 @@ final class OlderNodeTest {
         division,
         new StoredEntries(CIPHER),
         () -> 3,
+        () -> null,
         mock(),
         _ -> {});
     NettyServerBuilder builder =
