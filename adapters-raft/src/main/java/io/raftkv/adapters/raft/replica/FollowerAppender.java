@@ -474,7 +474,7 @@ final class FollowerAppender extends LogAppenderBase {
   private void pause() throws InterruptedException {
     int failures = getFollower().getErrorState().getErrorCountToDelay();
     if (failures > 0) {
-      rest(failures <= QUICK_RETRIES ? QUICK_PAUSE_MILLIS : PAUSE_MILLIS);
+      rest(failures <= QUICK_RETRIES ? QUICK_PAUSE_MILLIS : longPauseMillis());
     }
     if (awaitsCommit() || areEntriesFrequent()) {
       awaitWakeUp(COMMIT_MILLIS);
@@ -491,6 +491,15 @@ final class FollowerAppender extends LogAppenderBase {
       awaitWakeUp(Math.min(getHeartbeatWaitTimeMs(), awaitsRoom ? ROOM_MILLIS : Long.MAX_VALUE));
     }
     sleeping = false;
+  }
+
+  /**
+   * Returns a pause that ends before the next heartbeat is due. Else the follower would get only
+   * heartbeats, and each refused one takes its next index back by just one entry.
+   */
+  private long longPauseMillis() {
+    return Math.clamp(
+        getServer().properties().minRpcTimeoutMs() / 3, QUICK_PAUSE_MILLIS, PAUSE_MILLIS);
   }
 
   /** Returns whether to look for commits regularly, which costs less than a wake-up for each. */

@@ -8,6 +8,7 @@ import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyBoolean;
 import static org.mockito.ArgumentMatchers.anyLong;
 import static org.mockito.ArgumentMatchers.eq;
+import static org.mockito.ArgumentMatchers.longThat;
 import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
 import static org.mockito.Mockito.doAnswer;
 import static org.mockito.Mockito.doCallRealMethod;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import org.apache.ratis.conf.RaftProperties;
@@ -55,7 +57,7 @@ final class FollowerAppenderTest {
   private final PeerChannel channel = mock(PeerChannel.class);
   private final List<Long> sent = new ArrayList<>();
   private final List<BiConsumer<AppendEntriesReplyProto, Throwable>> responses = new ArrayList<>();
-  private final Semaphore wakeUps = new Semaphore(0);
+  private final Semaphore wakeUps = spy(new Semaphore(0));
   private final FollowerAppender sender;
   private long nextIndex = ENTRY;
   private long heartbeatMillis = 100;
@@ -115,6 +117,22 @@ final class FollowerAppenderTest {
     responses.getFirst().accept(null, new IOException("connection reset"));
     runOnce();
     assertEquals(List.of(ENTRY, ENTRY), sent);
+  }
+
+  /** Only a request with entries makes a follower say that its snapshot is further. */
+  @Test
+  void thePauseAfterManyRefusalsEndsBeforeAHeartbeatIsDue() throws Exception {
+    int timeoutMillis = 120;
+    RaftServer.Division division = sender.getServer();
+    FollowerInfo follower = sender.getFollower();
+    when(division.properties().minRpcTimeoutMs()).thenReturn(timeoutMillis);
+    when(follower.getErrorState().getErrorCountToDelay()).thenReturn(1_000);
+    doReturn(true).doReturn(true).doReturn(false).when(sender).isRunning();
+    sender.run();
+    verify(wakeUps)
+        .tryAcquire(
+            longThat(millis -> millis > 1 && millis < timeoutMillis / 2),
+            eq(TimeUnit.MILLISECONDS));
   }
 
   @Test
