@@ -2,16 +2,28 @@ package io.raftkv.adapters.raft.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.anyLong;
+import static org.mockito.Mockito.never;
 import static org.mockito.Mockito.timeout;
 import static org.mockito.Mockito.verify;
+import static org.mockito.Mockito.when;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.NotificationProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.util.CodeInjectionForTesting;
+import org.apache.ratis.util.SyncedFiles;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -59,5 +71,51 @@ final class FollowerMembersTest extends ReplicaTestCase {
       verify(events, timeout(30_000).times(2)).logFailed(any(IOException.class));
     }
     assertEquals(before, applied.get());
+  }
+
+  @Test
+  void aNoticeOfASnapshotAndAnEntryStoreTheirMembersOneAfterTheOther() throws Exception {
+    when(events.fetchSnapshot(any(), anyLong())).thenReturn(new CompletableFuture<>());
+    var writes = new CompletableFuture<Boolean>();
+    var mayWrite = new CompletableFuture<Boolean>();
+    CodeInjectionForTesting.put(
+        SyncedFiles.OPENED,
+        (file, _, _) ->
+            ((Path) file).endsWith("raft-meta.conf.tmp")
+                && writes.complete(true)
+                && mayWrite.join());
+    try (Replica replica = create(Duration.ofHours(1))) {
+      var two = append(1).addEntries(first(1)).addEntries(first(1).setIndex(1));
+      assertEquals(AppendResult.SUCCESS, send(two.setLeaderCommit(0)));
+      writes.get();
+      var notice = new FutureTask<>(() -> endpoint().installSnapshot(noticeWithMembers()));
+      Thread sender = Thread.ofPlatform().daemon().start(notice);
+      while (sender.isAlive() && !waitsToStoreMembers(sender)) {
+        LockSupport.parkNanos(1_000_000);
+      }
+
+      mayWrite.complete(true);
+      assertEquals(InstallSnapshotResult.IN_PROGRESS, notice.get().getResult());
+      assertEquals(100, divisionOf(replica).getRaftConf().getLogEntryIndex());
+    }
+    verify(events, never()).logFailed(any());
+  }
+
+  private InstallSnapshotRequestProto noticeWithMembers() {
+    return InstallSnapshotRequestProto.newBuilder()
+        .setServerRequest(header())
+        .setLeaderTerm(1)
+        .setNotification(
+            NotificationProto.newBuilder()
+                .setFirstAvailableTermIndex(TermIndex.valueOf(1, 150).toProto()))
+        .setLastRaftConfigurationLogEntryProto(first(1).setIndex(100))
+        .build();
+  }
+
+  private static boolean waitsToStoreMembers(Thread thread) {
+    return thread.getState() == Thread.State.BLOCKED
+        && Stream.of(thread.getStackTrace())
+            .limit(1)
+            .anyMatch(frame -> frame.getMethodName().equals("writeRaftConfiguration"));
   }
 }

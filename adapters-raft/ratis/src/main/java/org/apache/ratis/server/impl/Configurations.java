@@ -113,13 +113,18 @@ public final class Configurations {
 
   /**
    * Stores an applied change of members, and reports an error as a failure of the log. Ratis would
-   * go on, and a restart after the purge of the entry would bring back the former members.
+   * go on, and a restart after the purge of the entry would bring back the former members. A notice
+   * of a snapshot stores members too, on another thread and through the same temporary file.
    */
   static void writeRaftConfiguration(
       RaftStorageImpl storage, LogEntryProto entry, ServerState state) {
     File log = ((RaftStorage) storage).getStorageDir().getCurrentDir();
-    try (var file = new AtomicFileOutputStream(new File(log, FILE))) {
-      file.write(entry.toByteArray());
+    try {
+      synchronized (storage) {
+        try (var file = new AtomicFileOutputStream(new File(log, FILE))) {
+          file.write(entry.toByteArray());
+        }
+      }
     } catch (IOException e) {
       state.server.getStateMachine().event().notifyLogFailed(e, entry);
     }
