@@ -2,8 +2,8 @@ package io.raftkv.adapters.raft.peer.legacy;
 
 import io.raftkv.adapters.raft.rpc.PeerChannel;
 import io.raftkv.adapters.raft.rpc.PeerSecurity;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
@@ -29,9 +29,10 @@ public final class LegacyGrpcChannels implements AutoCloseable {
    */
   private static final int CONNECT_MILLIS = 1_000;
 
-  private final ConcurrentMap<String, ManagedChannel> channels = new ConcurrentHashMap<>();
+  private final Map<String, ManagedChannel> channels = new HashMap<>(); // guarded by this
   private final @Nullable PeerSecurity security;
   private @Nullable EventLoopGroup threads; // guarded by this
+  private boolean isClosed; // guarded by this
 
   /**
    * Creates an object without connections.
@@ -56,22 +57,30 @@ public final class LegacyGrpcChannels implements AutoCloseable {
     return started;
   }
 
-  /** Returns the connection to the address. Answers arrive on a network thread. */
-  ManagedChannel to(String address) {
+  /**
+   * Returns the connection to the address. Answers arrive on a network thread. After {@link
+   * #close}, all its calls fail.
+   */
+  synchronized ManagedChannel to(String address) {
     EventLoopGroup started = threads();
-    return channels.computeIfAbsent(
-        address,
-        target ->
-            secured(NettyChannelBuilder.forTarget(target))
-                .eventLoopGroup(started)
-                .channelType(NettyUtils.getSocketChannelClass(started))
-                .directExecutor()
-                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
-                .maxInboundMessageSize(LegacyGrpcProtocol.MESSAGE_BYTES_MAX)
-                .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
-                .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .disableRetry()
-                .build());
+    ManagedChannel channel =
+        channels.computeIfAbsent(
+            address,
+            target ->
+                secured(NettyChannelBuilder.forTarget(target))
+                    .eventLoopGroup(started)
+                    .channelType(NettyUtils.getSocketChannelClass(started))
+                    .directExecutor()
+                    .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
+                    .maxInboundMessageSize(LegacyGrpcProtocol.MESSAGE_BYTES_MAX)
+                    .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
+                    .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                    .disableRetry()
+                    .build());
+    if (isClosed) {
+      close();
+    }
+    return channel;
   }
 
   private NettyChannelBuilder secured(NettyChannelBuilder builder) {
@@ -84,6 +93,7 @@ public final class LegacyGrpcChannels implements AutoCloseable {
   /** Cancels the calls under way, and closes all connections. */
   @Override
   public synchronized void close() {
+    isClosed = true;
     channels.values().forEach(ManagedChannel::shutdownNow);
     if (threads != null) {
       var _ = threads.shutdownGracefully();
