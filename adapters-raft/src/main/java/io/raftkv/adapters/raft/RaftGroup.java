@@ -378,6 +378,11 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     return clock;
   }
 
+  /** Works as {@link GroupStartup#membershipRejectionReason}. Call this before {@link #start}. */
+  public @Nullable String membershipRejectionReason() throws IOException {
+    return startup.membershipRejectionReason();
+  }
+
   @Override
   public LogStart start(ReplicatedState state) throws IOException {
     router.neverHoldBack(state::formatInUse);

@@ -72,6 +72,7 @@ import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.mvcc.Retention;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -136,6 +137,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
   private final NodeValues nodeValues;
   private final Adapters adapters;
   private @Nullable PeerNetwork network;
+  private @Nullable RaftGroup firstGroup;
   private volatile boolean hasShards;
   private volatile int groups = 1; // as of the last shard that was opened
 
@@ -208,6 +210,11 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
                 .formatted(directory.path(), members, name, address);
       }
     };
+  }
+
+  /** Works as {@link RaftGroup#membershipRejectionReason}; null if the node runs alone. */
+  @Nullable String membershipRejectionReason() throws IOException {
+    return firstGroup == null ? null : firstGroup.membershipRejectionReason();
   }
 
   /** Creates the group that holds all keys, and the users. */
@@ -471,6 +478,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
             new StorageBatchCodec(),
             new RaftMeters(registry, log),
             clock);
+    firstGroup = group;
     RaftMeters.bind(registry, group);
     network()
         .observe(

@@ -135,7 +135,8 @@ public final class Node implements LocalServer {
         return null;
       }
       StaleSocket.removeOfPeers(configuration);
-      String unreadable = encryption.prepare(ownsJvm);
+      String unreadable =
+          encryption.prepare(ownsJvm, () -> withAdvice(groups.membershipRejectionReason(), advice));
       if (unreadable != null) {
         return unreadable;
       }
@@ -144,7 +145,7 @@ public final class Node implements LocalServer {
       return switch (group.start()) {
         case LogStart.Refused(String reason) -> {
           security.refused();
-          yield advice == null ? reason : reason + "; " + advice;
+          yield withAdvice(reason, advice);
         }
         case LogStart.Ready ready -> {
           encryption.started(!configuration.value(Settings.RAFT_ENABLED));
@@ -161,6 +162,10 @@ public final class Node implements LocalServer {
       return StartupErrors.storing(
           e, configuration.value(Settings.DATA_DIR), configuration.logFolder());
     }
+  }
+
+  private static @Nullable String withAdvice(@Nullable String reason, @Nullable String advice) {
+    return reason == null || advice == null ? reason : reason + "; " + advice;
   }
 
   private boolean isStopping() {

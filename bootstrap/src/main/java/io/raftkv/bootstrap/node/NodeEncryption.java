@@ -81,11 +81,12 @@ public final class NodeEncryption {
    *
    * @return why the node cannot start; null if it can
    */
-  @Nullable String prepare(boolean ownsJvm) throws IOException {
+  @Nullable String prepare(boolean ownsJvm, FolderEncryption.StartCondition condition)
+      throws IOException {
     if (enabled && ownsJvm) {
       forbidDumps();
     }
-    return folder.prepare();
+    return folder.prepare(condition);
   }
 
   /** Keeps the memory, which has the keys and all data, from being written to a disk. */

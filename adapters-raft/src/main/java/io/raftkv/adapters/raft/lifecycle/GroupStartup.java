@@ -52,6 +52,28 @@ public final class GroupStartup {
   }
 
   /**
+   * Returns a reason for which {@link #open} would refuse, whatever the snapshots and the log hold:
+   * the settings give a new node no cluster, or a member's data are of another cluster. Returns
+   * null if there is none. Asks the other nodes, and changes no file. Blocks.
+   */
+  public @Nullable String membershipRejectionReason() throws IOException {
+    Member stored;
+    try {
+      stored = identity.read();
+    } catch (NewerFormatException e) {
+      return String.valueOf(e.getMessage());
+    }
+    if (stored != null) {
+      return stored.pending() ? null : probe.otherClusterReason(stored, options.startMode());
+    }
+    StoredReplica empty = StoredReplica.read(options, identity, null, List.of());
+    return new StartCheck(options, identity).decide(empty)
+            instanceof StartCheck.Decision.Refused(String reason)
+        ? reason
+        : null;
+  }
+
+  /**
    * Loads the newest snapshot and starts the replica. Blocks.
    *
    * @param answerPeers lets the group answer other nodes. It runs once the membership is read,

@@ -43,6 +43,13 @@ public final class FolderEncryption {
     OfflineMember of(Path group, BatchCipher cipher);
   }
 
+  /** The reasons against a start that the files alone do not show. */
+  @FunctionalInterface
+  public interface StartCondition {
+    /** Returns why the server cannot start, in one line, or null. May block; changes no file. */
+    @Nullable String rejectionReason() throws IOException;
+  }
+
   /**
    * The state of a keyring.
    *
@@ -96,7 +103,12 @@ public final class FolderEncryption {
    *
    * @return why the server cannot start, in one line; null if it can
    */
-  public synchronized @Nullable String prepare() throws IOException {
+  public @Nullable String prepare() throws IOException {
+    return prepare(() -> null);
+  }
+
+  /** Works as {@link #prepare()}, and checks the condition if a file would have to change. */
+  public synchronized @Nullable String prepare(StartCondition condition) throws IOException {
     try {
       if (!enabled && !files.hasKeyring()) {
         return null;
@@ -104,14 +116,15 @@ public final class FolderEncryption {
       try (Closeable lock = files.lock()) {
         return lock == null
             ? files.describe() + " is in use by another process; stop that one first"
-            : prepareLocked();
+            : prepareLocked(condition);
       }
     } catch (UnreadableBytesException e) {
       return e.getMessage();
     }
   }
 
-  private @Nullable String prepareLocked() throws IOException, UnreadableBytesException {
+  private @Nullable String prepareLocked(StartCondition condition)
+      throws IOException, UnreadableBytesException {
     KeyringFiles.Found found = files.hasKeyring() ? new KeyringFiles(files.keyring()).read() : null;
     Keyring opened;
     if (found != null) {
@@ -126,7 +139,9 @@ public final class FolderEncryption {
           use(opened); // the start itself repairs the files, or refuses them
           LOG.warn("damaged files keep this start from encrypting all files with the newest key");
           return null;
-        } else if (refusal != null) {
+        }
+        refusal = refusal == null ? condition.rejectionReason() : refusal;
+        if (refusal != null) {
           return refusal;
         }
         resume(opened, found.defects(), isRotated);
@@ -134,6 +149,7 @@ public final class FolderEncryption {
     } else if (enabled) {
       // This also finds encrypted files whose keyring is lost.
       String refusal = files.startRejectionReason(DataKeys.none());
+      refusal = refusal == null ? condition.rejectionReason() : refusal;
       if (refusal != null) {
         return refusal;
       }

@@ -211,6 +211,22 @@ final class FolderEncryptionTest {
   }
 
   @Test
+  void aStartThatFailsItsConditionNeitherEncryptsNorRotatesNorDecrypts() throws IOException {
+    assertRefusedByItsCondition(true);
+    var _ = started(masters, true);
+    assertNull(encryption(masters, true).prepare(() -> "not asked, since no file has to change"));
+    assertRefusedByItsCondition(false);
+    masters.rotate();
+    assertRefusedByItsCondition(true);
+  }
+
+  private void assertRefusedByItsCondition(boolean enabled) throws IOException {
+    Map<String, ByteBuffer> before = files();
+    assertEquals("of another", encryption(masters, enabled).prepare(() -> "of another"));
+    assertEquals(before, files());
+  }
+
+  @Test
   void aFailedRotationKeepsTheKeyThatIsOnDisk() throws IOException {
     FolderEncryption running = started(masters, true);
     ByteBuffer before = running.keys().encrypt(ByteBuffer.allocate(3));

@@ -9,14 +9,20 @@ import io.raftkv.system.harness.ClusterNode;
 import io.raftkv.system.harness.ClusterProcesses;
 import io.raftkv.system.harness.Clusters;
 import io.raftkv.system.harness.Fields;
+import io.raftkv.system.harness.FileDamage;
 import io.raftkv.system.harness.NodeResponse;
 import io.raftkv.system.load.SteadyWriter;
 import io.raftkv.system.network.Loopback;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how nodes form a cluster, and that nodes with other settings or data stay out of it. */
 final class ClusterCreationIT {
@@ -111,7 +117,7 @@ final class ClusterCreationIT {
   }
 
   @Test
-  void refusesTheDataFolderOfAnotherCluster() throws IOException {
+  void refusesTheDataFolderOfAnotherCluster(@TempDir Path keys) throws IOException {
     ClusterProcesses other = clusters.open(new Loopback());
     ClusterNode stray = other.add();
     other.startFirst(stray);
@@ -125,12 +131,34 @@ final class ClusterCreationIT {
     assertEquals(0, victim.stop());
     victim.wipe();
     Files.move(stray.folder(), victim.folder());
-    victim.restart();
-    assertNotEquals(0, victim.exitCode());
-    String said = victim.logOfLastStart();
-    assertTrue(said.contains("another cluster"), said);
-    assertTrue(Files.exists(victim.folder().resolve("raft")), "the folder must not be deleted");
+    assertRefusedUnchanged(victim, victim.flags(), "another cluster");
+    assertRefusedUnchanged(victim, flagsWithKey(victim, keys), "another cluster");
     assertHas(cluster.node("n3"), "ours");
     assertEquals(404, cluster.node("n3").client().read("of-the-other").status());
+  }
+
+  @Test
+  void aNewNodeThatIsNotListedGetsNoKeyring(@TempDir Path keys) throws IOException {
+    ClusterProcesses cluster = clusters.open(new Loopback());
+    ClusterNode node = cluster.add();
+    cluster.startAmong(node, List.of(cluster.add()));
+    assertNotEquals(0, node.exitCode());
+
+    assertRefusedUnchanged(node, flagsWithKey(node, keys), "does not name this node");
+  }
+
+  private static List<String> flagsWithKey(ClusterNode node, Path keys) throws IOException {
+    List<String> flags = new ArrayList<>(node.flags());
+    flags.add("--encryption.key=file:" + Files.writeString(keys.resolve("key"), "17".repeat(32)));
+    return flags;
+  }
+
+  private static void assertRefusedUnchanged(ClusterNode node, List<String> flags, String reason)
+      throws IOException {
+    Map<Path, ByteBuffer> before = FileDamage.contents(node.folder());
+    node.start(flags);
+    assertNotEquals(0, node.exitCode());
+    assertTrue(node.logOfLastStart().contains(reason), node::logTail);
+    assertEquals(before, FileDamage.contents(node.folder()));
   }
 }
