@@ -110,7 +110,11 @@ public final class ShardAdminService implements Shards {
     ShardStats now = view.group(shard.id());
     Group own = groups.of(shard.id());
     boolean isHere = own != null && view.holders(shard).contains(groups.shardClient().nodeId());
-    int working = (int) view.holders(shard).stream().filter(view::answers).count();
+    int working =
+        (int)
+            view.holders(shard).stream()
+                .filter(node -> view.answers(node) && stats().hasWorkingReplica(node, shard))
+                .count();
     return new View(
         shard.id(),
         shard.range(),

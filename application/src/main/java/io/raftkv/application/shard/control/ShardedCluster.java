@@ -23,6 +23,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ShardedCluster implements Cluster {
   private static final ChangeReply ELECTING = new ChangeReply.Unavailable(Refusal.NO_LEADER);
+  private static final ChangeReply CATCHING_UP =
+      new ChangeReply.Refused(
+          "holds_shards",
+          "a shard would have no quorum without this node, since another of its replicas has"
+              + " failed or is catching up; wait until raftkv_shards_missing_replicas is 0");
 
   private final Cluster first;
   private final Supplier<? extends LocalReplicas> groups;
@@ -48,7 +53,7 @@ public final class ShardedCluster implements Cluster {
                     .withFreshView(
                         view -> obstacle(nodeId, view),
                         why -> Optional.of(new ChangeReply.Unavailable(why))),
-            Optional.of(ELECTING)::equals)
+            obstacle -> obstacle.filter(List.of(ELECTING, CATCHING_UP)::contains).isPresent())
         .thenCompose(
             obstacle ->
                 obstacle
@@ -67,6 +72,8 @@ public final class ShardedCluster implements Cluster {
         && view.withUnknownVoters().stream()
             .anyMatch(shard -> stats.mayHaveReplica(nodeId, shard))) {
       reply = ELECTING;
+    } else if (view.node(nodeId) != null && view.isNeededNow(nodeId, stats::hasWorkingReplica)) {
+      reply = CATCHING_UP;
     }
     return CompletableFuture.completedFuture(Optional.ofNullable(reply));
   }

@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -154,8 +156,22 @@ public final class ClusterView {
   /** Returns the shards that would have no quorum without the node, now or after their move. */
   public List<Shard> needing(String node) {
     return map.all().stream()
-        .filter(shard -> needs(holders(shard), node) || needs(shard.replicas().keySet(), node))
+        .filter(
+            shard ->
+                needs(holders(shard), node, this::answers)
+                    || needs(shard.replicas().keySet(), node, this::answers))
         .toList();
+  }
+
+  /** Returns whether the known voters of a shard have no working quorum without the node. */
+  public boolean isNeededNow(String node, BiPredicate<String, Shard> hasWorkingReplica) {
+    return map.all().stream()
+        .anyMatch(
+            shard ->
+                needs(
+                    group(shard.id()).members(),
+                    node,
+                    id -> answers(id) && hasWorkingReplica.test(id, shard)));
   }
 
   /**
@@ -170,9 +186,9 @@ public final class ClusterView {
         .toList();
   }
 
-  private boolean needs(Collection<String> voters, String node) {
+  private static boolean needs(Collection<String> voters, String node, Predicate<String> counts) {
     return voters.contains(node)
-        && 2 * voters.stream().filter(id -> !id.equals(node) && answers(id)).count()
+        && 2 * voters.stream().filter(id -> !id.equals(node) && counts.test(id)).count()
             <= voters.size();
   }
 

@@ -24,8 +24,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -59,7 +61,15 @@ public final class ShardStatsCollector {
   private volatile Executor searching = Runnable::run;
   private volatile long replicasMax = Long.MAX_VALUE;
 
-  private record Received(StatsResponse.Report report, long sentNanos) {}
+  /** A node's report, and the groups of which it shows a working replica. */
+  private record Received(StatsResponse.Report report, long sentNanos, Set<Long> working) {
+    static Received of(StatsResponse.Report report, long sentNanos) {
+      Set<Long> working = new HashSet<>();
+      report.groups().forEach(group -> working.add(group.id()));
+      report.notWorking().forEach(working::remove);
+      return new Received(report, sentNanos, working);
+    }
+  }
 
   /** The counters of a replica, and their growth in a second, smoothed over about five seconds. */
   private record Rates(long nanos, long read, long written, double reads, double writes) {
@@ -103,6 +113,17 @@ public final class ShardStatsCollector {
     return received == null
         || shard.replicas().containsKey(node)
         || received.report.groups().stream().anyMatch(group -> group.id() == shard.id());
+  }
+
+  /**
+   * Returns whether the node has lately reported a replica of the shard that has caught up. A node
+   * that has lost its disk answers, and is still a voter by its name, long before that.
+   */
+  public boolean hasWorkingReplica(String node, Shard shard) {
+    Received received = reports.get(node);
+    return received != null
+        && groups.nanoTime() - received.sentNanos < STALE.toNanos()
+        && received.working.contains(shard.id());
   }
 
   /** Measures this node's load, and asks the other nodes. Call this method every second. */
@@ -196,7 +217,7 @@ public final class ShardStatsCollector {
     if (reply instanceof StatsResponse.Report report) {
       reports.merge(
           node,
-          new Received(report, sentNanos),
+          Received.of(report, sentNanos),
           (old, next) -> next.sentNanos - old.sentNanos < 0 ? old : next);
     }
   }
@@ -350,7 +371,13 @@ public final class ShardStatsCollector {
     if (node.heap().quotaBytes() < node.quotaBytes()) {
       quota = reportedQuota(quota, node.memoryBytes(), node.heap());
     }
-    return new StatsResponse.Report(zone, quota, replicasMax, all);
+    List<Long> notWorking =
+        all.stream().map(ShardStats::id).filter(id -> !works(own.get(id))).toList();
+    return new StatsResponse.Report(zone, quota, replicasMax, all, notWorking);
+  }
+
+  private static boolean works(@Nullable Group replica) {
+    return replica != null && ShardLocator.takesPart(replica) && replica.readGate().hasCaughtUp();
   }
 
   /**

@@ -14,11 +14,24 @@ public sealed interface StatsResponse extends ShardResponse {
    * @param zone empty if the node names none
    * @param quotaBytes the memory that all its groups together may use
    * @param replicasMax the number of replicas that its heap allows
+   * @param notWorking those of the groups whose replica on this node has failed, or has yet to join
+   *     or to catch up; versions before 1.2.0 name none
    */
-  record Report(String zone, long quotaBytes, long replicasMax, List<ShardStats> groups)
+  record Report(
+      String zone,
+      long quotaBytes,
+      long replicasMax,
+      List<ShardStats> groups,
+      List<Long> notWorking)
       implements StatsResponse {
     public Report {
       groups = List.copyOf(groups);
+      notWorking = List.copyOf(notWorking);
+    }
+
+    /** Describes a node whose replicas all work. */
+    public Report(String zone, long quotaBytes, long replicasMax, List<ShardStats> groups) {
+      this(zone, quotaBytes, replicasMax, groups, List.of());
     }
   }
 

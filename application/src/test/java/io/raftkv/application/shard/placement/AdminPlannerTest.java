@@ -4,6 +4,7 @@ import static io.raftkv.application.shard.placement.SimulatedCluster.MIB;
 import static io.raftkv.application.shard.placement.SimulatedCluster.options;
 import static io.raftkv.application.shard.placement.SimulatedCluster.range;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -190,6 +191,14 @@ final class AdminPlannerTest {
     assertEquals(List.of(), reported.withUnknownVoters());
     assertTrue(electing.withUnknownVoters().contains(reported.map().find(1)));
     assertTrue(byFollower.withUnknownVoters().contains(reported.map().find(1)));
+  }
+
+  @Test
+  void aNodeIsNeededWhileAnotherReplicaDoesNotWork() {
+    ClusterView view = cluster.clusterView();
+    assertFalse(view.isNeededNow("n1", (_, _) -> true));
+    assertTrue(view.isNeededNow("n1", (node, _) -> !node.equals("n2")));
+    assertFalse(view.isNeededNow("n2", (node, _) -> !node.equals("n2")));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.raftkv.testkit.shard;
 
+import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.StoreStatistics;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.group.GroupOptions;
@@ -52,6 +53,9 @@ public final class InMemoryGroups implements LocalReplicas, AutoCloseable {
 
   /** Runs on the apply thread when a key changes, before its entry is published. */
   volatile Runnable duringChange = () -> {};
+
+  /** The members of the cluster as this node sees them. */
+  volatile List<Cluster.Member> members = List.of();
 
   /** Creates a node that has all shards. */
   InMemoryGroups() {
@@ -124,14 +128,24 @@ public final class InMemoryGroups implements LocalReplicas, AutoCloseable {
     groups.put(shardId, open(shardId, entries));
   }
 
+  /** Restarts a group that is empty, and cannot catch up before it gets its {@link #quorum}. */
+  void wipe(long shardId) {
+    groups.put(shardId, open(shardId, 0, false));
+  }
+
   /** Returns the number of entries in the group's log. */
   int entries(long shardId) {
     return Objects.requireNonNull(disks.get(shardId)).size();
   }
 
   private Group open(long id, int entries) {
+    return open(id, entries, true);
+  }
+
+  private Group open(long id, int entries, boolean hasQuorum) {
     LaggingLog log =
         new LaggingLog(disks.computeIfAbsent(id, _ -> new CopyOnWriteArrayList<>()), entries);
+    log.hasQuorum = hasQuorum;
     logs.put(id, log);
     Group group =
         new Group(
@@ -182,6 +196,11 @@ public final class InMemoryGroups implements LocalReplicas, AutoCloseable {
   /** Gives an open group its quorum, or takes it away. */
   public void quorum(long id, boolean has) {
     Objects.requireNonNull(logs.get(id)).hasQuorum = has;
+  }
+
+  @Override
+  public List<Cluster.Member> members() {
+    return members;
   }
 
   @Override
