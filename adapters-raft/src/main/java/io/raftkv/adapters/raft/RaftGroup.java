@@ -63,6 +63,7 @@ import io.raftkv.application.port.log.SnapshotStore;
 import io.raftkv.application.port.log.ValueReplicas;
 import io.raftkv.application.trace.RequestTrace;
 import io.raftkv.domain.command.CommandBatch;
+import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -379,8 +380,9 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   }
 
   /** Works as {@link GroupStartup#membershipRejectionReason}. Call this before {@link #start}. */
-  public @Nullable String membershipRejectionReason() throws IOException {
-    return startup.membershipRejectionReason();
+  public @Nullable String membershipRejectionReason(@Nullable AppliedState snapshot)
+      throws IOException {
+    return startup.membershipRejectionReason(snapshot);
   }
 
   @Override

@@ -213,8 +213,8 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
   }
 
   /** Works as {@link RaftGroup#membershipRejectionReason}; null if the node runs alone. */
-  @Nullable String membershipRejectionReason() throws IOException {
-    return firstGroup == null ? null : firstGroup.membershipRejectionReason();
+  @Nullable String membershipRejectionReason(@Nullable AppliedState snapshot) throws IOException {
+    return firstGroup == null ? null : firstGroup.membershipRejectionReason(snapshot);
   }
 
   /** Creates the group that holds all keys, and the users. */

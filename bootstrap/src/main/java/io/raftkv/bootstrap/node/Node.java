@@ -136,7 +136,8 @@ public final class Node implements LocalServer {
       }
       StaleSocket.removeOfPeers(configuration);
       String unreadable =
-          encryption.prepare(ownsJvm, () -> withAdvice(groups.membershipRejectionReason(), advice));
+          encryption.prepare(
+              ownsJvm, snapshot -> withAdvice(groups.membershipRejectionReason(snapshot), advice));
       if (unreadable != null) {
         return unreadable;
       }

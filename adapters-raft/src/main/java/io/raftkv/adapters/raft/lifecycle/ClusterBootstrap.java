@@ -231,18 +231,28 @@ public final class ClusterBootstrap {
     return !report.members().isEmpty() && !report.members().contains(self.nodeId());
   }
 
+  /** Returns why a node with data can create no cluster with these others, or null. */
+  static @Nullable String otherDataReason(PeerProbe.Result others, Member self) {
+    for (Map.Entry<String, PeerProbe.Response> other : others.responses().entrySet()) {
+      if (hasOtherCluster(other.getValue(), self)) {
+        return other.getKey()
+            + " has other data than this node, or belongs to an existing cluster; restore the"
+            + " same backup into both, or empty the folder of one, which then joins the other";
+      }
+    }
+    return null;
+  }
+
   private @Nullable String createWithData(Member self, Map<String, String> members)
       throws IOException {
     while (!serving.isClosed()) {
       PeerProbe.Result others = probe.probeWhenReady(self, members);
+      String refusal = otherDataReason(others, self);
+      if (refusal != null) {
+        return refusal;
+      }
       Map<String, String> withSameData = new HashMap<>(members);
       for (Map.Entry<String, PeerProbe.Response> other : others.responses().entrySet()) {
-        if (hasOtherCluster(other.getValue(), self)) {
-          return other.getKey()
-              + " has other data than this node, or belongs to an existing cluster; restore the"
-              + " same backup into both, or empty the folder of one, which then joins the"
-              + " other";
-        }
         if (other.getValue().report().clusterId() == null) {
           withSameData.remove(other.getKey());
         }

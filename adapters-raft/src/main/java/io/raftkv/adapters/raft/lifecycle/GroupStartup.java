@@ -52,25 +52,43 @@ public final class GroupStartup {
   }
 
   /**
-   * Returns a reason for which {@link #open} would refuse, whatever the snapshots and the log hold:
-   * the settings give a new node no cluster, or a member's data are of another cluster. Returns
-   * null if there is none. Asks the other nodes, and changes no file. Blocks.
+   * Returns why {@link #open} would refuse now, by the membership, the settings and the other
+   * nodes; null if it would start, wait or try a repair. Asks the other nodes once, and changes no
+   * file. Blocks.
+   *
+   * @param snapshot the state in the newest sound snapshot; null if there is none
    */
-  public @Nullable String membershipRejectionReason() throws IOException {
-    Member stored;
+  public @Nullable String membershipRejectionReason(@Nullable AppliedState snapshot)
+      throws IOException {
+    boolean isKnown;
     try {
-      stored = identity.read();
+      isKnown = identity.read() != null;
     } catch (NewerFormatException e) {
       return String.valueOf(e.getMessage());
     }
-    if (stored != null) {
-      return stored.pending() ? null : probe.otherClusterReason(stored, options.startMode());
+    StoredReplica stored = StoredReplica.read(options, identity, snapshot, List.of());
+    return switch (new StartCheck(options, identity).decide(stored)) {
+      case StartCheck.Decision.Refused(String reason) -> reason;
+      case StartCheck.Decision.Damaged _, StartCheck.Decision.AwaitAdmission _ -> null;
+      case StartCheck.Decision.Resume resume ->
+          probe.otherClusterReason(resume.log().member(), options.startMode());
+      case StartCheck.Decision.Create(Member member, Map<String, String> members) ->
+          creationRejectionReason(member, members, isKnown, snapshot != null);
+    };
+  }
+
+  /** Returns why {@link #createCluster} would refuse now, or null. */
+  private @Nullable String creationRejectionReason(
+      Member member, Map<String, String> members, boolean again, boolean hasData) {
+    if (mayJoinInstead(member, again, hasData)) {
+      return hasData
+          ? ClusterBootstrap.otherDataReason(probe.probe(member, members), member)
+          : null;
     }
-    StoredReplica empty = StoredReplica.read(options, identity, null, List.of());
-    return new StartCheck(options, identity).decide(empty)
-            instanceof StartCheck.Decision.Refused(String reason)
-        ? reason
-        : null;
+    PeerProbe.Result result = probe.probe(member, members);
+    return isNamed() && hasLedOtherCluster(result) // the start waits for the end of that cluster
+        ? null
+        : objection(result, members.size(), hasData);
   }
 
   /**
@@ -199,31 +217,45 @@ public final class GroupStartup {
       joinState.setClusterToCreate(member.clusterId()); // before another node can ask
     }
     supervisor.listen();
-    boolean isInitialMemberWithData = hasData && !member.incarnation().wasAdmitted();
-    if ((!again || isInitialMemberWithData) // a node with data may have tried with fewer members
-        && options.startMode() instanceof StartMode.CreateTogether all
-        && all.rejoins()) {
+    if (mayJoinInstead(member, again, hasData)) {
       return bootstrap.createOrJoin(member, members, hasData);
     }
-    boolean isNamed = isNamed();
     PeerProbe.Result result =
-        isNamed ? bootstrap.awaitEndOfOtherCluster(member, members) : probe.probe(member, members);
-    List<String> rejectionReasons = result.rejectionReasons();
-    // A converted member that was behind never gets a majority, and must not keep the others out.
-    boolean isOutvoted =
-        isNamed
-            && hasData
-            && 2 * rejectionReasons.size() < members.size()
-            && rejectionReasons.stream().allMatch(StatusGossip::isOfOtherCluster)
-            && result.responses().values().stream()
-                .noneMatch(ClusterBootstrap::isOfLedOtherCluster);
-    if (!rejectionReasons.isEmpty() && !isOutvoted) {
-      return rejectionReasons.getFirst();
+        isNamed()
+            ? bootstrap.awaitEndOfOtherCluster(member, members)
+            : probe.probe(member, members);
+    String objection = objection(result, members.size(), hasData);
+    if (objection != null) {
+      return objection;
     }
     var _ = supervisor.create(member, members);
     if (!hasData && options.startMode() instanceof StartMode.CreateAlone) {
       joinState.markCreatedEmpty();
     }
     return null;
+  }
+
+  private boolean mayJoinInstead(Member member, boolean again, boolean hasData) {
+    boolean isInitialMemberWithData = hasData && !member.incarnation().wasAdmitted();
+    return (!again || isInitialMemberWithData) // a node with data may have tried with fewer members
+        && options.startMode() instanceof StartMode.CreateTogether all
+        && all.rejoins();
+  }
+
+  /** Returns why the other initial members keep this node from creating their cluster, or null. */
+  private @Nullable String objection(PeerProbe.Result result, int members, boolean hasData) {
+    List<String> rejectionReasons = result.rejectionReasons();
+    // A converted member that was behind never gets a majority, and must not keep the others out.
+    boolean isOutvoted =
+        isNamed()
+            && hasData
+            && 2 * rejectionReasons.size() < members
+            && rejectionReasons.stream().allMatch(StatusGossip::isOfOtherCluster)
+            && !hasLedOtherCluster(result);
+    return rejectionReasons.isEmpty() || isOutvoted ? null : rejectionReasons.getFirst();
+  }
+
+  private static boolean hasLedOtherCluster(PeerProbe.Result result) {
+    return result.responses().values().stream().anyMatch(ClusterBootstrap::isOfLedOtherCluster);
   }
 }

@@ -6,6 +6,7 @@ import io.raftkv.application.port.MasterKeys;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.log.BatchCipher;
 import io.raftkv.application.port.log.OfflineMember;
+import io.raftkv.domain.hash.AppliedState;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -46,8 +47,12 @@ public final class FolderEncryption {
   /** The reasons against a start that the files alone do not show. */
   @FunctionalInterface
   public interface StartCondition {
-    /** Returns why the server cannot start, in one line, or null. May block; changes no file. */
-    @Nullable String rejectionReason() throws IOException;
+    /**
+     * Returns why the server cannot start, in one line, or null. May block; changes no file.
+     *
+     * @param snapshot the state in the newest sound snapshot of a cluster's node; else null
+     */
+    @Nullable String rejectionReason(@Nullable AppliedState snapshot) throws IOException;
   }
 
   /**
@@ -104,7 +109,7 @@ public final class FolderEncryption {
    * @return why the server cannot start, in one line; null if it can
    */
   public @Nullable String prepare() throws IOException {
-    return prepare(() -> null);
+    return prepare(_ -> null);
   }
 
   /** Works as {@link #prepare()}, and checks the condition if a file would have to change. */
@@ -140,7 +145,7 @@ public final class FolderEncryption {
           LOG.warn("damaged files keep this start from encrypting all files with the newest key");
           return null;
         }
-        refusal = refusal == null ? condition.rejectionReason() : refusal;
+        refusal = refusal == null ? condition.rejectionReason(files.snapshot(keys)) : refusal;
         if (refusal != null) {
           return refusal;
         }
@@ -148,8 +153,9 @@ public final class FolderEncryption {
       }
     } else if (enabled) {
       // This also finds encrypted files whose keyring is lost.
-      String refusal = files.startRejectionReason(DataKeys.none());
-      refusal = refusal == null ? condition.rejectionReason() : refusal;
+      DataKeys none = DataKeys.none();
+      String refusal = files.startRejectionReason(none);
+      refusal = refusal == null ? condition.rejectionReason(files.snapshot(none)) : refusal;
       if (refusal != null) {
         return refusal;
       }

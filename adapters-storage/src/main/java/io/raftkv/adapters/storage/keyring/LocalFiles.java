@@ -7,10 +7,13 @@ import io.raftkv.adapters.storage.directory.Purpose;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.member.TemporarySnapshots;
+import io.raftkv.adapters.storage.recovery.RecoveryTarget;
 import io.raftkv.adapters.storage.recovery.StartPreview;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
+import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.log.OfflineMember;
+import io.raftkv.domain.hash.AppliedState;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -100,6 +103,20 @@ record LocalFiles(Path dataFolder, @Nullable String nodeId, FolderEncryption.Raf
       }
       return group + " cannot be read: " + e.getMessage();
     }
+  }
+
+  @Override
+  public @Nullable AppliedState snapshot(DataKeys keys)
+      throws IOException, UnreadableBytesException {
+    if (nodeId == null) {
+      return null;
+    }
+    RecoveryTarget verifying = SnapshotFolder::verify;
+    SnapshotHeader header =
+        verifying.loadNewest(
+            new SnapshotFolder(NioFolder.at(dataFolder.resolve(DataDirectory.SNAPSHOTS), keys)),
+            new ArrayList<>());
+    return header == null ? null : header.view();
   }
 
   @Override

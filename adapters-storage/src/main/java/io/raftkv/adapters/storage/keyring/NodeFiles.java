@@ -3,6 +3,7 @@ package io.raftkv.adapters.storage.keyring;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.application.port.UnreadableBytesException;
+import io.raftkv.domain.hash.AppliedState;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
@@ -34,6 +35,12 @@ interface NodeFiles {
    * @throws UnreadableBytesException if any group needs a key that is missing
    */
   @Nullable String startRejectionReason(DataKeys keys) throws IOException, UnreadableBytesException;
+
+  /** Returns the state in the first group's newest sound snapshot, if the node is in a cluster. */
+  default @Nullable AppliedState snapshot(DataKeys keys)
+      throws IOException, UnreadableBytesException {
+    return null;
+  }
 
   /**
    * Writes all files again that lack the current key.

@@ -214,7 +214,7 @@ final class FolderEncryptionTest {
   void aStartThatFailsItsConditionNeitherEncryptsNorRotatesNorDecrypts() throws IOException {
     assertRefusedByItsCondition(true);
     var _ = started(masters, true);
-    assertNull(encryption(masters, true).prepare(() -> "not asked, since no file has to change"));
+    assertNull(encryption(masters, true).prepare(_ -> "not asked, since no file has to change"));
     assertRefusedByItsCondition(false);
     masters.rotate();
     assertRefusedByItsCondition(true);
@@ -222,7 +222,7 @@ final class FolderEncryptionTest {
 
   private void assertRefusedByItsCondition(boolean enabled) throws IOException {
     Map<String, ByteBuffer> before = files();
-    assertEquals("of another", encryption(masters, enabled).prepare(() -> "of another"));
+    assertEquals("of another", encryption(masters, enabled).prepare(_ -> "of another"));
     assertEquals(before, files());
   }
 

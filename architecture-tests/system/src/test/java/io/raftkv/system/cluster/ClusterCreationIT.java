@@ -11,9 +11,12 @@ import io.raftkv.system.harness.Clusters;
 import io.raftkv.system.harness.Fields;
 import io.raftkv.system.harness.FileDamage;
 import io.raftkv.system.harness.NodeResponse;
+import io.raftkv.system.harness.ServerClient;
+import io.raftkv.system.harness.ToolRun;
 import io.raftkv.system.load.SteadyWriter;
 import io.raftkv.system.network.Loopback;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -145,6 +148,41 @@ final class ClusterCreationIT {
     assertNotEquals(0, node.exitCode());
 
     assertRefusedUnchanged(node, flagsWithKey(node, keys), "does not name this node");
+  }
+
+  @Test
+  void aFolderThatTheClusterRefusesIsNotEncrypted(@TempDir Path keys) throws IOException {
+    ClusterProcesses cluster = clusters.form(3);
+    ClusterNode member = cluster.node("n1");
+    ClusterNode node = cluster.node("n3");
+    put(member, "ours");
+    String http = "http://" + member.addresses().httpAddress();
+    Path backup = keys.resolve("backup");
+    try (ServerClient client = new ServerClient(URI.create(http))) {
+      Files.write(backup, client.download("/admin/backup"));
+    }
+    Path known = member.folder().resolve("data/member.properties");
+    Await.until(
+        ClusterProcesses.START,
+        member + " knows the folder of " + node,
+        () -> Files.readString(known).contains(node.name()));
+    assertEquals(0, node.stop());
+    List<String> listed = flagsWithKey(node, keys);
+    List<String> rejoining = new ArrayList<>(listed);
+    rejoining.add("--raft.join-addr=" + http);
+    List<String> joining = new ArrayList<>(rejoining);
+    joining.removeIf(flag -> flag.startsWith("--raft.initial-cluster"));
+
+    node.wipe();
+    Files.createDirectories(node.folder());
+    assertRefusedUnchanged(node, listed, "lost_data");
+
+    node.wipe();
+    ToolRun.of("restore", "--from=" + backup, "--data-dir=" + node.folder().resolve("data"))
+        .assertSucceeded();
+    assertRefusedUnchanged(node, listed, "another cluster");
+    assertRefusedUnchanged(node, rejoining, "has other data than this node");
+    assertRefusedUnchanged(node, joining, "holds other data");
   }
 
   private static List<String> flagsWithKey(ClusterNode node, Path keys) throws IOException {
