@@ -37,6 +37,7 @@ public final class ShardMeters {
   private volatile List<View> shards = List.of();
   private volatile Map<Long, View> led = Map.of();
   private volatile long intents;
+  private volatile double missing = Double.NaN; // operators wait for 0
 
   private record PerShard(MultiGauge gauge, ToLongFunction<View> value) {}
 
@@ -57,10 +58,9 @@ public final class ShardMeters {
         "raftkv_shards_moving",
         "shards whose keys or replicas are on their way",
         ShardMeters::isMoving);
-    sum(
-        "raftkv_shards_missing_replicas",
-        "working replicas that all shards together lack",
-        shard -> shard.detail().missing());
+    Gauge.builder("raftkv_shards_missing_replicas", this, meters -> meters.missing)
+        .description("working replicas that all shards together lack")
+        .register(registry);
     Gauge.builder("raftkv_shards_open_claims", this, meters -> meters.intents)
         .description("claims of transactions over shards in this node's groups")
         .register(registry);
@@ -115,6 +115,7 @@ public final class ShardMeters {
   public void show(List<View> groups, long openIntents) {
     intents = openIntents;
     shards = groups.stream().filter(group -> group.id() != 0).toList();
+    missing = shards.stream().mapToInt(shard -> shard.detail().missing()).sum();
     led = shards.stream().filter(this::leads).collect(Collectors.toMap(View::id, shard -> shard));
     List<Long> moving = shards.stream().filter(ShardMeters::isMoving).map(View::id).toList();
     movingNanos.keySet().retainAll(moving);
@@ -150,11 +151,7 @@ public final class ShardMeters {
   }
 
   private void count(String name, String help, Predicate<View> counts) {
-    sum(name, help, shard -> counts.test(shard) ? 1 : 0);
-  }
-
-  private void sum(String name, String help, ToLongFunction<View> value) {
-    Gauge.builder(name, this, meters -> meters.shards.stream().mapToLong(value).sum())
+    Gauge.builder(name, this, meters -> meters.shards.stream().filter(counts).count())
         .description(help)
         .register(registry);
   }

@@ -52,7 +52,9 @@ public final class ShardMonitor {
 
   /** Measures the shards. For one thread; does not block. */
   public void tick() {
-    if (meters != null || !groups.map().all().isEmpty()) {
+    // While the log is replayed, an empty shard map may be one of the past.
+    if (!groups.map().all().isEmpty()
+        || (meters != null && groups.first().readGate().hasCaughtUp())) {
       meters()
           .show(shards.recentList(), groups.all().stream().mapToLong(ShardMonitor::intents).sum());
     }

@@ -54,6 +54,11 @@ final class ShardMetersTest {
   }
 
   @Test
+  void missingReplicasAreUnknownBeforeTheFirstMeasurement() {
+    assertEquals(Double.NaN, registry.get("raftkv_shards_missing_replicas").gauge().value());
+  }
+
+  @Test
   void aMoveAgesUntilItEnds() {
     show("n2", "n2", 0);
     clock.addSeconds(90);

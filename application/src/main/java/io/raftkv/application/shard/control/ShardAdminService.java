@@ -26,6 +26,7 @@ import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.shard.ShardEntry;
 import io.raftkv.domain.shard.ShardMap;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -100,21 +101,39 @@ public final class ShardAdminService implements Shards {
                 (int) all.stream().filter(id -> !view.answers(id)).count(),
                 first.load(),
                 0)));
+    boolean knowsNodes = knowsNodes();
     view.map()
         .all()
-        .forEach(shard -> views.add(view(view, shard, Math.min(options.replicas(), all.size()))));
+        .forEach(shard -> views.add(view(view, shard, missing(view, shard, knowsNodes))));
     return views;
   }
 
-  private View view(ClusterView view, Shard shard, int wanted) {
+  /** Returns false while this node starts or joins: it knows former members then, or none. */
+  private boolean knowsNodes() {
+    String self = groups.shardClient().nodeId();
+    return groups.first().readGate().hasCaughtUp()
+        && groups.members().stream().anyMatch(member -> member.id().equals(self));
+  }
+
+  /** Returns how many working replicas the shard lacks. Unknown ones count as missing. */
+  private int missing(ClusterView view, Shard shard, boolean knowsNodes) {
+    Collection<String> holders = view.holders(shard);
+    if (!knowsNodes) {
+      return holders.size();
+    }
+    long working =
+        holders.stream()
+            .filter(node -> view.answers(node) && stats().hasWorkingReplica(node, shard))
+            .count();
+    // A node that has left the cluster, if only to join again, votes in its shards for a while.
+    int wanted = Math.min(options.replicas(), Math.max(view.nodes().size(), holders.size()));
+    return (int) Math.max(0, wanted - working);
+  }
+
+  private View view(ClusterView view, Shard shard, int missing) {
     ShardStats now = view.group(shard.id());
     Group own = groups.of(shard.id());
     boolean isHere = own != null && view.holders(shard).contains(groups.shardClient().nodeId());
-    int working =
-        (int)
-            view.holders(shard).stream()
-                .filter(node -> view.answers(node) && stats().hasWorkingReplica(node, shard))
-                .count();
     return new View(
         shard.id(),
         shard.range(),
@@ -132,7 +151,7 @@ public final class ShardAdminService implements Shards {
             shard.partner(),
             shard.automatic(),
             now.members(),
-            Math.max(0, wanted - working),
+            missing,
             now.load(),
             view.quotaOf(shard)));
   }

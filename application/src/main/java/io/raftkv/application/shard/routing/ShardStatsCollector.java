@@ -200,7 +200,9 @@ public final class ShardStatsCollector {
     List<Member> members = members();
     reports.keySet().retainAll(members.stream().map(Member::id).toList());
     for (Member node : members) {
-      if (node.responds() && !node.id().equals(groups.shardClient().nodeId())) {
+      if (!node.responds()) {
+        noteSilence(node.id(), now);
+      } else if (!node.id().equals(groups.shardClient().nodeId())) {
         asked.add(
             groups
                 .shardClient()
@@ -219,7 +221,19 @@ public final class ShardStatsCollector {
           node,
           Received.of(report, sentNanos),
           (old, next) -> next.sentNanos - old.sentNanos < 0 ? old : next);
+    } else {
+      noteSilence(node, sentNanos);
     }
+  }
+
+  /** Stops counting the node's replicas, since it may come back without them. */
+  private void noteSilence(String node, long askedNanos) {
+    reports.computeIfPresent(
+        node,
+        (_, old) ->
+            askedNanos - old.sentNanos < 0
+                ? old
+                : new Received(old.report, old.sentNanos, Set.of()));
   }
 
   private synchronized void combine() {

@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.shard.control.ShardAdminService;
 import io.raftkv.application.shard.placement.BalancerOptions;
+import io.raftkv.application.shard.rpc.ShardTransport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +32,11 @@ final class MissingReplicasTest extends ShardsTestCase {
   }
 
   private static Cluster.Member answering(String id) {
-    return new Cluster.Member(id, id + ":1", true, "follower", null, null, 0, 0, 0, null);
+    return member(id, "follower");
+  }
+
+  private static Cluster.Member member(String id, String state) {
+    return new Cluster.Member(id, id + ":1", true, state, null, null, 0, 0, 0, null);
   }
 
   private void catchUp() {
@@ -61,5 +67,42 @@ final class MissingReplicasTest extends ShardsTestCase {
   @Test
   void aReplicaOfWhichNothingIsKnownIsMissing() {
     assertEquals(1, missingAt(clientNode));
+  }
+
+  @Test
+  void aNodeThatIsNoMemberYetCountsNoReplica() {
+    assertMissingAtBothNodes(0);
+    clientNode.members = List.of(answering("n1"));
+    assertEquals(1, missingAt(clientNode));
+    clientNode.members = List.of();
+    assertEquals(1, missingAt(clientNode));
+  }
+
+  @Test
+  void aReportFromBeforeItsNodeWasDownDoesNotCount() {
+    assertMissingAtBothNodes(0);
+    clientNode.members = List.of(member("n1", Cluster.Member.UNREACHABLE), answering("n2"));
+    clientNode.shardClient().stats().tick();
+    clientNode.members = List.of(answering("n1"), answering("n2"));
+    assertEquals(1, missingAt(clientNode));
+  }
+
+  @Test
+  void aReportFromBeforeAnUnansweredRequestDoesNotCount() {
+    AtomicBoolean isDown = new AtomicBoolean();
+    try (InMemoryGroups asking =
+        new InMemoryGroups(
+            groups,
+            network ->
+                (address, request, timeout) ->
+                    (isDown.get() ? ShardTransport.NONE : network)
+                        .send(address, request, timeout))) {
+      asking.members = clientNode.members;
+      asking.shardClient().stats().tick();
+      await("the replica counts", () -> missingAt(asking) == 0);
+      isDown.set(true);
+      asking.shardClient().stats().tick();
+      assertEquals(1, missingAt(asking));
+    }
   }
 }
