@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -37,7 +38,6 @@ public final class ShardMeters {
   private volatile List<View> shards = List.of();
   private volatile Map<Long, View> led = Map.of();
   private volatile long intents;
-  private volatile double missing = Double.NaN; // operators wait for 0
 
   private record PerShard(MultiGauge gauge, ToLongFunction<View> value) {}
 
@@ -58,9 +58,6 @@ public final class ShardMeters {
         "raftkv_shards_moving",
         "shards whose keys or replicas are on their way",
         ShardMeters::isMoving);
-    Gauge.builder("raftkv_shards_missing_replicas", this, meters -> meters.missing)
-        .description("working replicas that all shards together lack")
-        .register(registry);
     Gauge.builder("raftkv_shards_open_claims", this, meters -> meters.intents)
         .description("claims of transactions over shards in this node's groups")
         .register(registry);
@@ -85,6 +82,27 @@ public final class ShardMeters {
               .tag("kind", kind.name().toLowerCase(Locale.ROOT))
               .register(registry));
     }
+  }
+
+  /**
+   * Registers the number of missing replicas. It is counted at each scrape, since operators wait
+   * for 0 right after a removal.
+   *
+   * @param groups lists the groups now; none while it is unknown whether there are shards
+   */
+  void bindMissing(Supplier<List<View>> groups) {
+    Gauge.builder("raftkv_shards_missing_replicas", () -> missing(groups.get()))
+        .description("working replicas that all shards together lack")
+        .register(registry);
+  }
+
+  private static double missing(List<View> groups) {
+    return groups.isEmpty()
+        ? Double.NaN
+        : groups.stream()
+            .filter(group -> group.id() != 0)
+            .mapToInt(shard -> shard.detail().missing())
+            .sum();
   }
 
   /** Registers the counts of requests that involve other groups. */
@@ -115,7 +133,6 @@ public final class ShardMeters {
   public void show(List<View> groups, long openIntents) {
     intents = openIntents;
     shards = groups.stream().filter(group -> group.id() != 0).toList();
-    missing = shards.stream().mapToInt(shard -> shard.detail().missing()).sum();
     led = shards.stream().filter(this::leads).collect(Collectors.toMap(View::id, shard -> shard));
     List<Long> moving = shards.stream().filter(ShardMeters::isMoving).map(View::id).toList();
     movingNanos.keySet().retainAll(moving);

@@ -10,6 +10,7 @@ import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,7 @@ public final class ShardMonitor {
         () -> {
           ShardMeters created = new ShardMeters(registry, configuration.value(Settings.NODE_ID));
           created.bind(groups.shardClient(), stores.transactions());
+          created.bindMissing(this::listIfKnown);
           return created;
         };
   }
@@ -52,12 +54,17 @@ public final class ShardMonitor {
 
   /** Measures the shards. For one thread; does not block. */
   public void tick() {
-    // While the log is replayed, an empty shard map may be one of the past.
-    if (!groups.map().all().isEmpty()
-        || (meters != null && groups.first().readGate().hasCaughtUp())) {
+    if (meters != null || !groups.map().all().isEmpty()) {
       meters()
           .show(shards.recentList(), groups.all().stream().mapToLong(ShardMonitor::intents).sum());
     }
+  }
+
+  /** Returns no group while the log is replayed and has no shard: that may be long ago. */
+  private List<Shards.View> listIfKnown() {
+    boolean hasCaughtUp = groups.first().readGate().hasCaughtUp();
+    List<Shards.View> all = shards.recentList();
+    return hasCaughtUp || all.size() > 1 ? all : List.of();
   }
 
   private static long intents(Group group) {
