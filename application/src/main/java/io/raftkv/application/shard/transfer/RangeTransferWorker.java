@@ -12,6 +12,7 @@ import io.raftkv.application.shard.routing.ShardLocator;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.state.StateMachine;
@@ -138,7 +139,8 @@ public final class RangeTransferWorker {
         }
         transfer(shard, source);
       }
-    } catch (RangeTransferTask.Stopped | CompletionException e) {
+    } catch (RangeTransferTask.Stopped | CompletionException | UnreadableValueException e) {
+      // A value may be damaged until its repair, or may have left the history during the attempt.
       if (isUnderWay(shard)) {
         pausedNanos.put(shard.id(), groups.nanoTime());
         log.accept("shard " + shard.id() + " waits for another attempt: " + e.getMessage());

@@ -1,5 +1,6 @@
 package io.raftkv.testkit.shard;
 
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.StoreStatistics;
 import io.raftkv.application.group.Group;
@@ -19,6 +20,8 @@ import io.raftkv.application.standalone.StandaloneReplication;
 import io.raftkv.application.watch.WatchObserver;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.StoredValue;
+import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.testkit.time.RealTime;
@@ -154,7 +157,7 @@ public final class InMemoryGroups implements LocalReplicas, AutoCloseable {
                 new CommitOptions(
                     true, 100, 1 << 20, Duration.ZERO, 10_000, 1 << 26, Duration.ofSeconds(30)),
                 Long.MAX_VALUE,
-                ValueLog.NONE,
+                new GivenValues(),
                 Long.MAX_VALUE),
             state ->
                 log.replication(
@@ -231,6 +234,19 @@ public final class InMemoryGroups implements LocalReplicas, AutoCloseable {
   public void close() {
     ticks.shutdownNow();
     watching.shutdownNow();
+  }
+
+  /** Keeps a {@link StoredValue} as it was written, so that a test can make it unreadable. */
+  private static final class GivenValues implements ValueLog {
+    @Override
+    public Value keep(Value value) {
+      return value instanceof StoredValue ? value : value.inMemory();
+    }
+
+    @Override
+    public @Nullable Refusal unavailableReason() {
+      return null;
+    }
   }
 
   private final class Uncached implements PointReadCache {

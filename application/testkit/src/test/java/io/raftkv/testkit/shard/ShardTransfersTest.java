@@ -23,9 +23,11 @@ import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.TwoPhaseCommand;
+import io.raftkv.domain.history.LazyValue;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.shard.RangeTransfer;
 import io.raftkv.domain.shard.Shard;
@@ -184,6 +186,20 @@ final class ShardTransfersTest extends ShardsTestCase {
     transferUntil("the release", () -> !state(0).ownership().owns(Key.of("m1")));
     var _ = Objects.requireNonNull(groups.of(id)).commit().submit(late.element()).join();
     groups.fail(id, _ -> null);
+    finish(id);
+    assertEquals(Value.of("old"), get("m1"));
+  }
+
+  @Test
+  void aTransferThatCannotReadAValueSaysSoAndGoesOnLater() {
+    StoredValue value = StoredValue.unwritten(Value.of("old").unsafeArray(), 0);
+    var put = new Command.Put(Key.of("m1"), value, Command.NO_DEADLINE, Precondition.NONE);
+    assertInstanceOf(WriteReply.Applied.class, store().put(put, null).join());
+    value.moveTo(Objects.requireNonNull(((StoredValue) LazyValue.missing(3)).location()));
+    long id = add(range("m", "n"));
+    String waits = "waits for another attempt: the history no longer has an old value";
+    transferUntil("the line", () -> logged.stream().anyMatch(line -> line.contains(waits)));
+    value.hold(Value.of("old").unsafeArray());
     finish(id);
     assertEquals(Value.of("old"), get("m1"));
   }
