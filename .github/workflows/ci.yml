@@ -1,4 +1,4 @@
-# Runs .ci/run on each change. For a tag such as v1.2.0, it runs all slices, and then publishes the release.
+# Runs .ci/run on each change. For a tag such as v1.3.0, it runs all slices, and then publishes the release.
 # Set the repository's variable REGISTRY to the host of GitHub's container registry before the first tag.
 name: CI
 
