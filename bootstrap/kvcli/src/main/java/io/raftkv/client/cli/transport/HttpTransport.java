@@ -88,7 +88,7 @@ public final class HttpTransport implements AutoCloseable {
     return HttpClient.newBuilder()
         .version(HttpClient.Version.HTTP_1_1)
         .connectTimeout(timeout)
-        .sslContext(tls == null ? new SSLContext(null, null, "none") {} : tls)
+        .sslContext(tls == null ? NoTls.context() : tls)
         .sslParameters(new SSLParameters())
         .build();
   }
