@@ -14,9 +14,12 @@ import java.nio.charset.StandardCharsets;
  *
  * <p>Source: WHATWG, "HTML Living Standard", section 9.2.3.
  */
-final class EventSources {
+public final class EventSources {
   private static final String WATCH = "/watch";
   private static final String STREAM = "text/event-stream";
+
+  /** The type of a stream of events. Without a charset, Python's requests reads it as Latin-1. */
+  public static final String CONTENT_TYPE = STREAM + "; charset=utf-8";
 
   private EventSources() {}
 
@@ -33,7 +36,7 @@ final class EventSources {
     String stream =
         ": %s: %s\nretry: %s000\n\n"
             .formatted(error.code(), error.text(), seconds == null ? "1" : seconds);
-    call.send(200, STREAM, ByteBuffer.wrap(stream.getBytes(StandardCharsets.UTF_8)));
+    call.send(200, CONTENT_TYPE, ByteBuffer.wrap(stream.getBytes(StandardCharsets.UTF_8)));
     return true;
   }
 

@@ -1,5 +1,6 @@
 package io.raftkv.adapters.http.routes.watch;
 
+import io.raftkv.adapters.http.call.EventSources;
 import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.edge.SecurityHeaders;
 import io.raftkv.adapters.http.message.RequestException;
@@ -73,7 +74,7 @@ final class EventStream implements Watcher {
 
   private static void head(HttpCall call) {
     call.exchange().setStatusCode(200);
-    call.header(Headers.CONTENT_TYPE, "text/event-stream");
+    call.header(Headers.CONTENT_TYPE, EventSources.CONTENT_TYPE);
     call.header(Headers.CACHE_CONTROL, "no-store");
     call.header(ACCEL_BUFFERING, "no"); // otherwise proxies buffer the response and delay events
     SecurityHeaders.addForText(call.responseHeaders());

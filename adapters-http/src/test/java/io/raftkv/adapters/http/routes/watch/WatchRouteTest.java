@@ -133,7 +133,7 @@ final class WatchRouteTest extends HttpTestCase {
     http.send("GET /watch HTTP/1.1\r\nHost: test\r\n\r\n");
     RawHttp.Response head = http.read(true);
     assertEquals(200, head.status());
-    assertEquals("text/event-stream", head.header("Content-Type"));
+    assertEquals("text/event-stream; charset=utf-8", head.header("Content-Type"));
     assertEquals("no-store", head.header("Cache-Control"));
     assertEquals("no", head.header("X-Accel-Buffering"));
     assertEquals("chunked", head.header("Transfer-Encoding"));
@@ -288,7 +288,7 @@ final class WatchRouteTest extends HttpTestCase {
     server.stopWatches();
     RawHttp.Response response = get("/watch", agent, accept, uncached);
     assertEquals(200, response.status());
-    assertEquals("text/event-stream", response.header("Content-Type"));
+    assertEquals("text/event-stream; charset=utf-8", response.header("Content-Type"));
     assertTrue(response.text().startsWith(": shutting_down: "), response.text());
     assertTrue(response.text().endsWith("\nretry: 1000\n\n"), response.text());
     assertEquals(200, get("/watch", "User-Agent: node", accept, uncached, "X-API-Key: k").status());
