@@ -20,6 +20,7 @@
     <module>application</module>
     <module>application/testkit</module>
     <module>application/time</module>
+    <module>application/errno</module>
     <module>application/formats</module>
     <module>application/trust</module>
     <module>adapters-grpc/protocol</module>
@@ -95,6 +96,8 @@
     <raftkv.flags></raftkv.flags>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-24T00:00:00Z</project.build.outputTimestamp>
+    <!-- The oldest JDK that can do the build. -->
+    <build.jdk>25</build.jdk>
     <build.fork>true</build.fork>
     <build.toolchain>Never</build.toolchain>
     <build.java>java</build.java>
@@ -166,6 +169,7 @@
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-storage</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-backup</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bolt</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-errno</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-formats</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-time</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-trust</artifactId><version>${project.version}</version></dependency>
@@ -451,13 +455,13 @@
                         properties.load(in);
                         in.close();
                         String version = properties.getProperty("JAVA_VERSION", "0").replace("\"", "").split("[^0-9]")[0];
-                        if (Integer.parseInt(version) >= ${maven.compiler.release}) {
+                        if (Integer.parseInt(version) >= ${build.jdk}) {
                           found = true;
                         }
                       }
                     }
                     found]]></condition>
-                  <message>RaftKV is built by a JDK ${maven.compiler.release} or newer, and none was found by Maven's own Java, JAVA_HOME and JAVA*_HOME, ~/.m2/toolchains.xml, or in /usr/lib/jvm, /usr/java, /opt, /usr/local, /Library/Java/JavaVirtualMachines, ~/.sdkman, ~/.jdks: install one, or set JAVA_HOME.</message>
+                  <message>RaftKV is built by a JDK ${build.jdk} or newer, and none was found by Maven's own Java, JAVA_HOME and JAVA*_HOME, ~/.m2/toolchains.xml, or in /usr/lib/jvm, /usr/java, /opt, /usr/local, /Library/Java/JavaVirtualMachines, ~/.sdkman, ~/.jdks: install one, or set JAVA_HOME.</message>
                 </evaluateBeanshell>
               </rules>
             </configuration>
@@ -505,13 +509,13 @@
         <version>3.2.0</version>
         <executions>
           <execution>
-            <id>find-jdk-25</id>
+            <id>find-jdk</id>
             <goals><goal>select-jdk-toolchain</goal></goals>
             <!--
               The JDK is selected even if the build does not need it, because mvn -Prun would otherwise use the java
               on the PATH.
             -->
-            <configuration><version>[25,)</version><useJdk>${build.toolchain}</useJdk></configuration>
+            <configuration><version>[${build.jdk},)</version><useJdk>${build.toolchain}</useJdk></configuration>
           </execution>
         </executions>
       </plugin>
@@ -537,6 +541,11 @@
       <id>one-jvm</id>
       <activation><jdk>[25,)</jdk></activation>
       <properties><build.fork>false</build.fork><build.toolchain>IfMatch</build.toolchain><build.java>${java.home}/bin/java</build.java></properties>
+    </profile>
+    <!-- For the client and the starter alone, which any JDK from 17 on compiles; see docs/java-client.md. -->
+    <profile>
+      <id>client</id>
+      <properties><build.jdk>17</build.jdk><build.fork>false</build.fork><build.toolchain>IfMatch</build.toolchain></properties>
     </profile>
     <!-- mvn -Prun builds the server and runs it. Start.java does both, while this Maven waits in the root project. -->
     <profile>

@@ -13,6 +13,7 @@
   <properties><mocks.jvm>${mockito.agent} --add-opens org.apache.ratis/org.apache.ratis.server.impl=io.raftkv.adapters.raft --add-opens org.apache.ratis/org.apache.ratis.server.raftlog.segmented=io.raftkv.adapters.raft --add-opens org.apache.ratis/org.apache.ratis.thirdparty.com.google.common.cache=io.raftkv.adapters.raft</mocks.jvm></properties>
   <dependencies>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-application</artifactId></dependency>
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-errno</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-ratis</artifactId></dependency>
     <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-api</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-testkit</artifactId><scope>test</scope></dependency>

@@ -12,6 +12,7 @@
 
   <dependencies>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-time</artifactId></dependency>
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-errno</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-trust</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bootstrap-access</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-backup</artifactId></dependency>

@@ -123,7 +123,7 @@ final class Start {
         log.append(line).append('\n').flush();
         Matcher step = STEP.matcher(line);
         if (step.matches()) {
-          say("%d/%s %s".formatted(++steps, step.group(2), step.group(1)));
+          say("%s/%s %s".formatted(++steps, step.group(2), step.group(1)));
         } else if (line.startsWith("[INFO] Downloaded") && ++downloads % DOWNLOADS_PER_LINE == 0) {
           say(downloads + " files downloaded");
         } else if (line.startsWith("[ERROR]")) {
@@ -204,6 +204,6 @@ final class Start {
   }
 
   private void say(String progress) {
-    System.err.printf("[%3d s] %s%n", (System.nanoTime() - began) / 1_000_000_000, progress);
+    System.err.printf("[%3s s] %s%n", (System.nanoTime() - began) / 1_000_000_000, progress);
   }
 }

@@ -2,6 +2,7 @@
 @org.jspecify.annotations.NullMarked
 module io.raftkv.adapters.raft {
   requires transitive io.raftkv.application;
+  requires io.raftkv.errno;
   requires org.apache.logging.log4j;
   requires org.apache.ratis;
   requires static transitive org.jspecify;

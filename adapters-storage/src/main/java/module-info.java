@@ -6,6 +6,7 @@ module io.raftkv.adapters.storage {
   requires aircompressor.v3;
   requires com.github.benmanes.caffeine;
   requires transitive io.raftkv.application;
+  requires io.raftkv.errno;
   requires org.apache.logging.log4j;
   requires static transitive org.jspecify;
 

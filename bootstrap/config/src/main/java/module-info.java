@@ -12,6 +12,7 @@ module io.raftkv.bootstrap.config {
   requires transitive io.raftkv.adapters.keys;
   requires io.raftkv.adapters.raft;
   requires io.raftkv.bootstrap.access;
+  requires io.raftkv.errno;
   requires transitive io.raftkv.time;
   requires transitive io.raftkv.trust;
   requires java.naming;

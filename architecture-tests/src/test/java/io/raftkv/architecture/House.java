@@ -47,6 +47,7 @@ final class House {
           "bootstrap/tools",
           "application/trust",
           "bootstrap/embedded",
+          "application/errno",
           "application/formats",
           "application/testkit",
           "application/time",

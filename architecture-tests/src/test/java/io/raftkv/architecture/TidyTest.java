@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The style guide as a test. Each failure names the line and says what to do instead. */
@@ -45,6 +46,10 @@ final class TidyTest {
               + "|crates|(deb|security)\\.debian|docker|ghcr|quay|gcr|registry\\.k8s)"
               + "(\\.apache)?\\.(org|io)\\b|(npmjs|yarnpkg|sonatype)\\.com\\b");
 
+  // A %d before a brace is a date of Log4j.
+  private static final Pattern NUMBER_FORMAT =
+      Pattern.compile("\"[^\"\n]*%(\\d+\\$)?[-,+]?\\d*(\\.\\d+)?[df](?!\\{)[^\"\n]*\"");
+
   private final List<String> findings = new ArrayList<>();
 
   @Test
@@ -78,6 +83,21 @@ final class TidyTest {
       }
     }
     assertTrue(comments > 1000, "only " + comments + " comments were found");
+    assertTrue(findings.isEmpty(), String.join("\n", findings));
+  }
+
+  /** Checks for {@code %d}, which has other digits in Arabic, and {@code %f} with its comma. */
+  @Test
+  void theProductFormatsNoNumberInTheUsersLanguage() throws IOException {
+    for (Path source : House.sources()) {
+      String name = House.ROOT.relativize(source).toString();
+      if (!name.contains("src/test/") && !name.startsWith("bootstrap/benchmarks/")) {
+        Stream.of(Files.readString(source).split(";\n", -1))
+            .filter(statement -> NUMBER_FORMAT.matcher(statement).find())
+            .filter(statement -> !statement.contains("Locale.ROOT"))
+            .forEach(statement -> findings.add(name + ": use %s or Locale.ROOT: " + statement));
+      }
+    }
     assertTrue(findings.isEmpty(), String.join("\n", findings));
   }
 

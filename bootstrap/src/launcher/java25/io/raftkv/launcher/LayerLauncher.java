@@ -17,7 +17,12 @@ public final class LayerLauncher {
 
   /** The modules that call native code. */
   private static final Set<String> NATIVE =
-      Set.of("aircompressor.v3", "org.apache.ratis", "io.grpc.netty.shaded", "io.raftkv.bootstrap");
+      Set.of(
+          "aircompressor.v3",
+          "org.apache.ratis",
+          "io.grpc.netty.shaded",
+          "io.raftkv.bootstrap",
+          "io.raftkv.errno");
 
   private LayerLauncher() {}
 
@@ -36,7 +41,7 @@ public final class LayerLauncher {
     ClassLoader loader = layer.findLoader(MODULE);
     Thread.currentThread().setContextClassLoader(loader);
     try {
-      Class.forName(PACKAGE + ".Main", true, loader)
+      Class.forName(PACKAGE + ".JarMain", true, loader)
           .getMethod("main", String[].class)
           .invoke(null, (Object) arguments);
       return null;

@@ -6,7 +6,6 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -33,7 +32,7 @@ final class SystemdSocket {
       MemorySegment text = arena.allocateFrom(message);
       int socket =
           (int)
-              call(
+              Libc.call(
                   "socket",
                   FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT),
                   AF_UNIX,
@@ -41,7 +40,7 @@ final class SystemdSocket {
                   0);
       long sent =
           (long)
-              call(
+              Libc.call(
                   "sendto",
                   FunctionDescriptor.of(
                       JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT, ADDRESS, JAVA_INT),
@@ -51,20 +50,8 @@ final class SystemdSocket {
                   0,
                   address,
                   (int) address.byteSize());
-      var _ = call("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT), socket);
+      var _ = Libc.call("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT), socket);
       return sent > 0;
-    }
-  }
-
-  @SuppressWarnings("restricted") // the scripts and the launcher enable native access
-  static Object call(String function, FunctionDescriptor type, Object... arguments) {
-    Linker linker = Linker.nativeLinker();
-    try {
-      return linker
-          .downcallHandle(linker.defaultLookup().findOrThrow(function), type)
-          .invokeWithArguments(arguments);
-    } catch (Throwable e) {
-      throw new IllegalStateException("every libc has " + function, e);
     }
   }
 }

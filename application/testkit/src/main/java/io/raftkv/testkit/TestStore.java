@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -166,7 +167,11 @@ public final class TestStore implements AutoCloseable {
       List<Command.Change> puts = new ArrayList<>();
       for (int key = 1000 * i; key < 1000 * (i + 1); key++) {
         puts.add(
-            new Command.Put(Key.of("k%04d".formatted(key)), Value.of("v"), 0, Precondition.NONE));
+            new Command.Put(
+                Key.of(String.format(Locale.ROOT, "k%04d", key)),
+                Value.of("v"),
+                0,
+                Precondition.NONE));
       }
       var _ = store.batch(puts, null).join();
     }

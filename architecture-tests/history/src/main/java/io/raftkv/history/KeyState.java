@@ -141,7 +141,7 @@ public record KeyState(
     String store = "store at " + storeRevision + " or later";
     return value == null
         ? "absent, " + store
-        : "value %s, version %d, revision %d%s, %s"
+        : "value %s, version %s, revision %s%s, %s"
             .formatted(
                 TokenEscaper.encode(value), version, revision, exact ? "" : " or later", store);
   }

@@ -130,7 +130,7 @@ public final class StartupErrors {
         + absolute(dataFolder)
         + " take "
         + size(dataFolder)
-        + " on disk; set a larger heap by -Xmx, of about %1$d MiB: KVSTORE_OPTS=-Xmx%1$dm, or java -Xmx%1$dm -jar raftkv.jar"
+        + " on disk; set a larger heap by -Xmx, of about %1$s MiB: KVSTORE_OPTS=-Xmx%1$sm, or java -Xmx%1$sm -jar raftkv.jar"
             .formatted(neededBytes / MIB);
   }
 

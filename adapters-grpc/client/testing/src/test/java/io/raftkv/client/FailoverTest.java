@@ -12,8 +12,11 @@ import io.raftkv.testkit.LoopbackPort;
 import io.raftkv.testkit.tls.CertificateSpec;
 import io.raftkv.testkit.tls.TestCa;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -124,16 +127,25 @@ final class FailoverTest {
 
   @Test
   void theMessageNamesTheUnreachableEndpoint() throws Exception {
-    String gone = "127.0.0.1:" + LoopbackPort.next();
+    int port = LoopbackPort.next();
+    String gone = "127.0.0.1:" + port;
     try (RaftKvClient client =
         RaftKvClient.builder().endpoints(gone).retry(RetryPolicy.DEFAULT.maxAttempts(2)).build()) {
       RaftKvException failure = assertThrows(RaftKvException.class, () -> client.put("a", "1"));
       assertEquals(RaftKvException.UNREACHABLE, failure.code());
       assertEquals(Outcome.NOT_DONE, failure.outcome());
       assertTrue(failure.getMessage().contains(gone), failure.getMessage());
-      assertTrue(failure.getMessage().contains("Connection refused"), failure.getMessage());
+      assertTrue(failure.getMessage().contains(refusalOf(port)), failure.getMessage());
       assertTrue(failure.getMessage().contains("nothing was done"), failure.getMessage());
     }
+  }
+
+  /** Returns "Connection refused" in the system's language, which the client leaves as it is. */
+  private static String refusalOf(int port) {
+    InetSocketAddress address = new InetSocketAddress("127.0.0.1", port);
+    ConnectException refusal =
+        assertThrows(ConnectException.class, () -> SocketChannel.open(address).close());
+    return String.valueOf(refusal.getMessage()).replaceFirst(" \\(.*", "");
   }
 
   @Test

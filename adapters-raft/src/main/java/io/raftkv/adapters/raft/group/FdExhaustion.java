@@ -1,5 +1,6 @@
 package io.raftkv.adapters.raft.group;
 
+import io.raftkv.errno.SystemErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -27,11 +28,11 @@ public final class FdExhaustion {
   /** Returns whether the error came from a shortage of files. */
   public static boolean explains(@Nullable Throwable error) {
     for (Throwable cause = error; cause != null; cause = cause.getCause()) {
-      if (String.valueOf(cause.getMessage()).contains(EMFILE)) {
+      if (SystemErrors.inEnglish(cause.getMessage()).contains(EMFILE)) {
         return true;
       }
     }
-    return isNow(); // the error may be worded otherwise, or in another language
+    return isNow(); // the error may be worded otherwise
   }
 
   /** Returns whether too few files are left for a replica. Opens that many for a moment. */

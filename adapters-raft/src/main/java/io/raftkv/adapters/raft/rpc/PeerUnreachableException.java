@@ -2,6 +2,7 @@ package io.raftkv.adapters.raft.rpc;
 
 import io.raftkv.adapters.raft.link.PeerConnectionException;
 import io.raftkv.adapters.raft.support.Futures;
+import io.raftkv.errno.SystemErrors;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
@@ -50,7 +51,7 @@ public final class PeerUnreachableException extends IOException {
     }
     return text == null
         ? error.getClass().getSimpleName()
-        : text.lines().findFirst().orElse(error.getClass().getSimpleName());
+        : SystemErrors.inEnglish(text).lines().findFirst().orElse(error.getClass().getSimpleName());
   }
 
   /** Returns whether the node may have got the request. */

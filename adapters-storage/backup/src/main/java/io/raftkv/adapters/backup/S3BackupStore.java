@@ -4,6 +4,7 @@ import io.raftkv.application.port.backup.BackupStore;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.security.cert.CertPathBuilderException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -168,11 +169,17 @@ final class S3BackupStore implements BackupStore {
           "no credentials were found: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or give the"
               + " machine a role. The SDK of AWS says: "
               + message;
-    } else if (message.contains("PKIX path building failed")) {
+    } else if (isFromUnknownAuthority(e)) {
       message += "; set AWS_CA_BUNDLE to the file of the storage's certificate authority";
     } else if (message.startsWith("Unable to load region")) {
       message = "its region is not known: name it, or set AWS_REGION";
     }
     return new IOException(bucket + ": " + message, e);
+  }
+
+  private static boolean isFromUnknownAuthority(Throwable error) {
+    Throwable cause = error.getCause();
+    return error instanceof CertPathBuilderException
+        || (cause != null && isFromUnknownAuthority(cause));
   }
 }

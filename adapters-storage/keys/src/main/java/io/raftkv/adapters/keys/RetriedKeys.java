@@ -48,7 +48,7 @@ record RetriedKeys(MasterKeys keys, Duration firstBackoff, Duration limit, Consu
           throw new IOException(e.getMessage() + "; gave up after attempt " + attempt, e);
         }
         log.accept(
-            "%s; attempt %d failed, retrying in %d ms"
+            "%s; attempt %s failed, retrying in %s ms"
                 .formatted(e.getMessage(), attempt, TimeUnit.NANOSECONDS.toMillis(wait)));
         waitUntil(System.nanoTime() + wait);
       }

@@ -1,6 +1,7 @@
 package io.raftkv.adapters.storage.disk;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.errno.SystemErrors;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -39,6 +40,10 @@ public final class NioFolder implements Folder {
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"))
           }
           : new FileAttribute<?>[0];
+
+  static {
+    SystemErrors.load();
+  }
 
   private final Path path;
   private final DataKeys keys;
@@ -261,7 +266,7 @@ public final class NioFolder implements Folder {
    * the file's name in its message: the messages of channels lack it.
    */
   private static IOException translated(IOException e, Path file) {
-    String message = String.valueOf(e.getMessage());
+    String message = SystemErrors.inEnglish(e.getMessage());
     String named = message.contains(file.toString()) ? message : file + ": " + message;
     if (message.contains("No space left on device")
         || message.contains("Disk quota exceeded")
@@ -279,8 +284,7 @@ public final class NioFolder implements Folder {
   }
 
   /**
-   * Returns whether the disk is full. The message cannot tell, since it is in the system's
-   * language.
+   * Returns whether the disk is full, for a message that {@link SystemErrors} could not translate.
    */
   private static boolean isDiskFull(Path file) {
     try {

@@ -1,5 +1,6 @@
 package io.raftkv.adapters.storage.offline;
 
+import io.raftkv.errno.SystemErrors;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -15,10 +16,10 @@ public final class IoErrors {
 
   /** Returns a description in one line, with the path if it is known. */
   public static String describe(IOException error) {
-    String message = error.getMessage();
-    if (message == null) {
+    if (error.getMessage() == null) {
       return error.getClass().getSimpleName();
     }
+    String message = SystemErrors.inEnglish(error.getMessage());
     if (error instanceof FileSystemException system && system.getReason() != null) {
       return message;
     }

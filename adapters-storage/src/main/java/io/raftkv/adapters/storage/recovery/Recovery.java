@@ -113,7 +113,7 @@ public final class Recovery {
         && (found.end() == null || found.end().dirtyBytes() > 0)
         && DurableMark.firstBadSlot(log, found.end() != null) >= 0) {
       return refused(
-          "%s is damaged, and the log may have lost acknowledged entries after entry %d (removing that file gives them up)"
+          "%s is damaged, and the log may have lost acknowledged entries after entry %s (removing that file gives them up)"
               .formatted(log.describe(DurableMark.NAME), found.lastIndex()));
     }
     return result;

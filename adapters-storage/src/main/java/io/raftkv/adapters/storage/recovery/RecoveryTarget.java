@@ -11,6 +11,7 @@ import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.application.port.log.SnapshotStore.Skipped;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.snapshot.StateCheck;
+import io.raftkv.errno.SystemErrors;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
@@ -61,7 +62,7 @@ public interface RecoveryTarget {
   /** Returns whether the system says that the disk or its file system has lost the bytes. */
   private static boolean isDamage(IOException error) {
     return Stream.of("Input/output error", "Bad message", "Structure needs cleaning")
-        .anyMatch(error.toString()::contains);
+        .anyMatch(SystemErrors.inEnglish(error.toString())::contains);
   }
 
   /** Applies the next entry. A target that only checks the files ignores it. */

@@ -44,7 +44,7 @@ public final class SnapshotFolder {
   private static final String TEMPORARY = ".tmp";
   private static final String BAD = ".bad";
 
-  private static final String INDEX_MAX = String.format("%020d", Long.MAX_VALUE);
+  private static final String INDEX_MAX = String.format(Locale.ROOT, "%020d", Long.MAX_VALUE);
 
   private final Folder folder;
   private final SnapshotRefCounts refCounts;

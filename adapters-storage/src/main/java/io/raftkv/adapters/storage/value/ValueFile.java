@@ -5,6 +5,7 @@ import io.raftkv.adapters.storage.disk.DiskFile;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.domain.key.UnreadableValueException;
+import io.raftkv.errno.SystemErrors;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.NoSuchFileException;
@@ -80,7 +81,10 @@ final class ValueFile {
         }
       }
     } catch (IOException | MalformedBytesException e) {
-      String why = e instanceof NoSuchFileException ? "the file is gone" : e.getMessage();
+      String why =
+          e instanceof NoSuchFileException
+              ? "the file is gone"
+              : SystemErrors.inEnglish(e.getMessage());
       String message = folder.describe(name) + " cannot be read at offset " + offset + ": " + why;
       throw new UnreadableValueException(message, e, message.contains("Too many open files"));
     } finally {

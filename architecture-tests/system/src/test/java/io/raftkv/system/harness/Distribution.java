@@ -54,7 +54,7 @@ public final class Distribution {
     command.addAll(JAVA);
     command.add("--sun-misc-unsafe-memory-access=allow");
     command.add(
-        "--enable-native-access=aircompressor.v3,org.apache.ratis,io.grpc.netty.shaded,io.raftkv.bootstrap");
+        "--enable-native-access=aircompressor.v3,org.apache.ratis,io.grpc.netty.shaded,io.raftkv.bootstrap,io.raftkv.errno");
     command.addAll(List.of(jvm));
     if (Files.exists(lib.resolve("raftkv.aot"))) {
       command.add("-XX:AOTCache=" + lib.resolve("raftkv.aot"));
@@ -69,7 +69,7 @@ public final class Distribution {
   public static String toolFlags() {
     List<String> flags = new ArrayList<>(JAVA.subList(1, JAVA.size()));
     flags.add(
-        "--enable-native-access=aircompressor.v3,org.apache.ratis,io.grpc.netty.shaded,io.raftkv.bootstrap");
+        "--enable-native-access=aircompressor.v3,org.apache.ratis,io.grpc.netty.shaded,io.raftkv.bootstrap,io.raftkv.errno");
     if (Files.exists(LIB.resolve("raftkv.aot"))) {
       flags.add("-XX:AOTCache=" + LIB.resolve("raftkv.aot"));
     }

@@ -14,6 +14,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Starts the jar next to an incomplete or damaged folder lib, as a broken build leaves it. */
@@ -78,6 +80,25 @@ final class LauncherIT {
   void aCompleteFolderStarts() throws Exception {
     try (ServerProcess server = startWithVersionFlag()) {
       assertEquals(0, server.exitCode(), server.err());
+    }
+  }
+
+  @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "elsewhere, Java needs no locale for UTF-8")
+  void withoutALocaleArgumentsAndVariablesKeepTheirCharacters() throws Exception {
+    // The shell writes the bytes, whatever the locale of this JVM is.
+    String script =
+        """
+        e=$(printf '\\303\\251') && exec env -i RAFTKV_RAFT__RAFT_DIR="log-$e" \\
+          "$0" -jar "$1" --storage.data-dir "donn${e}es" --auth.admin-password '' --print-config
+        """;
+    String java = ServerProcess.javaHome().resolve("bin/java").toString();
+    try (ServerProcess server =
+        ServerProcess.run(
+            List.of("sh", "-c", script, java, folder.resolve("raftkv.jar").toString()), Map.of())) {
+      assertEquals(0, server.exitCode(), server.err());
+      assertTrue(server.out().contains("donn\u00e9es"), server.out());
+      assertTrue(server.out().contains("log-\u00e9"), server.out());
     }
   }
 

@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.problem;
 
+import io.raftkv.errno.SystemErrors;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
@@ -48,13 +49,16 @@ public final class IoReason {
     return switch (error) {
       case FileSystemException named -> reason(named);
       case CharacterCodingException _ -> "it is not UTF-8 text";
-      default -> error.getMessage() == null ? error.toString() : error.getMessage();
+      default ->
+          error.getMessage() == null
+              ? error.toString()
+              : SystemErrors.inEnglish(error.getMessage());
     };
   }
 
   private static String reason(FileSystemException error) {
-    String given = error.getReason();
-    if (given != null) {
+    if (error.getReason() != null) {
+      String given = SystemErrors.inEnglish(error.getReason());
       // Our lines continue in lower case. An acronym stays as it is.
       return given.length() > 1 && Character.isLowerCase(given.charAt(1))
           ? Character.toLowerCase(given.charAt(0)) + given.substring(1)

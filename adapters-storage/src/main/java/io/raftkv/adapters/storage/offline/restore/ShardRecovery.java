@@ -99,7 +99,7 @@ public final class ShardRecovery {
         OfflineMember.Log.Sound log = report.log();
         if (log.hasLostItsEnd(report.snapshotIndex())) {
           notes.add(
-              "note: %s ends at entry %d, but its node had acknowledged entries up to %d"
+              "note: %s ends at entry %s, but its node had acknowledged entries up to %s"
                   .formatted(folder, state.view().appliedIndex(), log.acknowledged()));
         } else if (log.acknowledged() == OfflineMember.Log.Sound.UNKNOWN) {
           notes.add(

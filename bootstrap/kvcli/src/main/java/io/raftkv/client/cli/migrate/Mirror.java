@@ -118,7 +118,7 @@ public final class Mirror {
       progress.say(
           "Following the changes in " + from.name() + "; press Ctrl-C to end and to compare");
       long last = tail.run();
-      print("Applied %d changes, up to revision %d".formatted(tail.changes(), last));
+      print("Applied %s changes, up to revision %s".formatted(tail.changes(), last));
       var _ = leases.copyLeasesWithoutKeys(progress::say); // no watch reports new leases
       return new Copied(copied.keys(), last, tail.changes(), copied.deleted());
     }
@@ -165,7 +165,7 @@ public final class Mirror {
       progress.begin("Delete");
       deleted = preparation.forEachDeletion(writer::add);
       writer.send();
-      print("Deleted %d keys that %s does not have".formatted(deleted, from.name()));
+      print("Deleted %s keys that %s does not have".formatted(deleted, from.name()));
     }
     progress.begin("Copy", keys.total());
     long copied = 0;
@@ -174,7 +174,7 @@ public final class Mirror {
       progress.setDone(++copied);
     }
     writer.send();
-    print("Copied %d keys of %s as of revision %d".formatted(copied, from.name(), keys.revision()));
+    print("Copied %s keys of %s as of revision %s".formatted(copied, from.name(), keys.revision()));
     if (leases.count() > 0) {
       print("Leases copied with them: " + leases.count());
     }
@@ -220,7 +220,7 @@ public final class Mirror {
       result.differences().forEach(cli.out()::println);
       cli.out()
           .println(
-              "Compared with revision %d of %s: %d keys are equal, %d missing, %d different"
+              "Compared with revision %s of %s: %s keys are equal, %s missing, %s different"
                   .formatted(
                       copied.revision(),
                       from.name(),
@@ -230,7 +230,7 @@ public final class Mirror {
       if (result.more() > 0) {
         cli.out()
             .printf(
-                "%s has %d more keys, which %s does not have%n",
+                "%s has %s more keys, which %s does not have%n",
                 to.name(), result.more(), from.name());
       }
     }

@@ -129,7 +129,7 @@ public final class ExportCommand implements Runnable {
     } else {
       cli.out()
           .println(
-              "Exported %d keys as of revision %d to '%s'"
+              "Exported %s keys as of revision %s to '%s'"
                   .formatted(exported.keys(), exported.revision(), file));
     }
   }

@@ -347,8 +347,8 @@ public final class ImportCommand implements Runnable {
       cli.out()
           .println(
               dryRun
-                  ? "'%s' is sound: %d keys would be imported".formatted(source, keys)
-                  : "Imported %d keys from '%s'".formatted(keys, source));
+                  ? "'%s' is sound: %s keys would be imported".formatted(source, keys)
+                  : "Imported %s keys from '%s'".formatted(keys, source));
     }
   }
 }

@@ -47,6 +47,6 @@ final class ImportPreview {
   }
 
   String totals() {
-    return "%d to create, %d to change, %d unchanged".formatted(created, changed, unchanged);
+    return "%s to create, %s to change, %s unchanged".formatted(created, changed, unchanged);
   }
 }

@@ -136,7 +136,7 @@ public final class UndoCommand implements Runnable {
       cli.out().flush();
       cli.err()
           .println(
-              "Warning: this may be only one of %d steps, as of an import; --change %s undoes all of them"
+              "Warning: this may be only one of %s steps, as of an import; --change %s undoes all of them"
                   .formatted(found.series().size(), all));
     }
     return found.row().ids();

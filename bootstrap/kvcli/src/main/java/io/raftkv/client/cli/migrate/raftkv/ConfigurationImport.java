@@ -37,7 +37,7 @@ public final class ConfigurationImport implements ImportCheck.Keys {
     ByteString before = ByteString.copyFromUtf8(prefix);
     return switch (ConfigurationFile.read(format, bytes, MEMORY_BYTES_MAX)) {
       case ConfigurationFile.Refused(int line, String reason) ->
-          throw refusal("line %d of %s: %s".formatted(line, file, TerminalText.printable(reason)));
+          throw refusal("line %s of %s: %s".formatted(line, file, TerminalText.printable(reason)));
       case ConfigurationFile.Read read ->
           new ConfigurationImport(
               read.entries().stream()
@@ -62,7 +62,7 @@ public final class ConfigurationImport implements ImportCheck.Keys {
   static void refuseTooLarge(Path source, long bytes) {
     if (bytes > BYTES_MAX) {
       throw refusal(
-          "%s has more than %d MiB; import it in parts".formatted(source, BYTES_MAX >> 20));
+          "%s has more than %s MiB; import it in parts".formatted(source, BYTES_MAX >> 20));
     }
   }
 
@@ -93,7 +93,7 @@ public final class ConfigurationImport implements ImportCheck.Keys {
       } catch (CliException error) {
         throw new CliException(
             error instanceof RaftKvStore.Busy ? CliException.REFUSED : error.exitCode(),
-            "%s; at least %d of %d keys were written; repeat the import"
+            "%s; at least %s of %s keys were written; repeat the import"
                 .formatted(error.text(), from, keys.size()));
       }
     }

@@ -86,7 +86,7 @@ public final class FileImport implements ImportCheck.Keys {
     if (line != lines) {
       throw new CliException(
           CliException.REFUSED,
-          "%s changed during the import, from %d to %d lines; %d keys were written; import it again once it is complete"
+          "%s changed during the import, from %s to %s lines; %s keys were written; import it again once it is complete"
               .formatted(file, lines, line, written));
     }
     send(to);
@@ -110,7 +110,7 @@ public final class FileImport implements ImportCheck.Keys {
     String name = SeekableInput.isStream(file) ? file + " and the same input" : file.toString();
     return done == 0
         ? "; stopped at the first lines, start again with kvcli import " + name
-        : "; stopped after line %d of %d, continue with kvcli import --skip %d %s"
+        : "; stopped after line %s of %s, continue with kvcli import --skip %s %s"
             .formatted(done, lines, done, name);
   }
 
@@ -135,11 +135,11 @@ public final class FileImport implements ImportCheck.Keys {
     } catch (KeyRecord.BadLine e) {
       throw new CliException(
           CliException.USAGE,
-          "line %d of %s: %s".formatted(line, file, e.getMessage()) + consequence.get());
+          "line %s of %s: %s".formatted(line, file, e.getMessage()) + consequence.get());
     } catch (CharacterCodingException e) {
       throw new CliException(
           CliException.USAGE,
-          "%s is not UTF-8 text after line %d".formatted(file, line) + consequence.get());
+          "%s is not UTF-8 text after line %s".formatted(file, line) + consequence.get());
     } catch (IOException e) {
       throw unreadable(file, e, consequence.get());
     }

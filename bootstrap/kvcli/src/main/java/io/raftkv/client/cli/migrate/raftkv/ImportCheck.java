@@ -70,7 +70,7 @@ public final class ImportCheck {
           CliException.REFUSED,
           refused == 1
               ? rejectionReasons.getFirst() + "; nothing was written"
-              : "the server refuses %d keys; nothing was written\n  %s%s"
+              : "the server refuses %s keys; nothing was written\n  %s%s"
                   .formatted(
                       refused,
                       String.join("\n  ", rejectionReasons),
@@ -157,7 +157,7 @@ public final class ImportCheck {
     @Nullable String shortage() {
       for (int i = 0; i < added.length; i++) {
         if (beyond[i] != null) {
-          return "there is no room for the keys from %s on: the import needs %d bytes of memory, and %s leaves %d of %d; raise it, delete keys, or try with --ignore-quota"
+          return "there is no room for the keys from %s on: the import needs %s bytes of memory, and %s leaves %s of %s; raise it, delete keys, or try with --ignore-quota"
               .formatted(beyond[i], added[i], quotas.get(i).name(), free(i), quotas.get(i).bytes());
         }
       }

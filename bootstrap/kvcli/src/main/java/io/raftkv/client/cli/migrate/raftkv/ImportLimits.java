@@ -165,13 +165,13 @@ public record ImportLimits(
     int size = key.key().size();
     if (size > keyBytes && key.bytes() > etcdBytes) {
       return size > KEY_BYTES_MAX
-          ? "has %d bytes, and performance.max_key_size can be at most %d; shorten the key, or set etcd.addr, which allows 1.5 MiB for key and value"
+          ? "has %s bytes, and performance.max_key_size can be at most %s; shorten the key, or set etcd.addr, which allows 1.5 MiB for key and value"
               .formatted(size, KEY_BYTES_MAX)
           : exceeds("has", size, "performance.max_key_size", keyBytes);
     }
     if (key.valueBytes() > requestBytes && key.bytes() > etcdBytes) {
       return key.valueBytes() > REQUEST_BYTES_MAX
-          ? "has a value of %d bytes, and %s can be at most %d; split the value"
+          ? "has a value of %s bytes, and %s can be at most %s; split the value"
               .formatted(key.valueBytes(), REQUEST_SETTING, REQUEST_BYTES_MAX)
           : exceeds("has a value of", key.valueBytes(), REQUEST_SETTING, requestBytes);
     }
@@ -189,7 +189,7 @@ public record ImportLimits(
   }
 
   private static String exceeds(String what, int bytes, String setting, int limit) {
-    return "%s %d bytes, and the server's %s is %d; raise that setting"
+    return "%s %s bytes, and the server's %s is %s; raise that setting"
         .formatted(what, bytes, setting, limit);
   }
 }

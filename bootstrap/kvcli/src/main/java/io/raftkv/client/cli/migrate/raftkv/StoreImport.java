@@ -42,7 +42,7 @@ public final class StoreImport implements Mirror.Preparation {
       if (keys == 0 && deletions > 0) {
         throw new CliException(
             CliException.REFUSED,
-            "%s has no keys%s, so --delete would delete all %d of RaftKV; check the source, or delete them with kvcli delete --prefix; nothing was written"
+            "%s has no keys%s, so --delete would delete all %s of RaftKV; check the source, or delete them with kvcli delete --prefix; nothing was written"
                 .formatted(from.name(), prefix.isEmpty() ? "" : " with this prefix", deletions));
       }
     }

@@ -1,0 +1,3 @@
+/** The texts of the operating system's errors. */
+@org.jspecify.annotations.NullMarked
+package io.raftkv.errno;
