@@ -11,6 +11,15 @@
       <fileMode>0755</fileMode>
     </fileSet>
     <fileSet>
+      <directory>${project.basedir}/src/dist/libexec</directory>
+      <outputDirectory>libexec</outputDirectory>
+      <fileMode>0755</fileMode>
+    </fileSet>
+    <fileSet>
+      <directory>${project.build.directory}/train-classes</directory>
+      <outputDirectory>libexec/classes</outputDirectory>
+    </fileSet>
+    <fileSet>
       <directory>${project.basedir}/src/dist/config</directory>
       <outputDirectory>config</outputDirectory>
     </fileSet>

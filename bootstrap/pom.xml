@@ -84,6 +84,19 @@
               <useIncrementalCompilation>false</useIncrementalCompilation>
             </configuration>
           </execution>
+          <!-- The training run of raftkv train, which must also work on a Java without a compiler. -->
+          <execution>
+            <id>training</id>
+            <phase>prepare-package</phase>
+            <goals><goal>compile</goal></goals>
+            <configuration>
+              <compileSourceRoots><root>${project.basedir}/src/train</root></compileSourceRoots>
+              <outputDirectory>${project.build.directory}/train-classes</outputDirectory>
+              <generatedSourcesDirectory>${project.build.directory}/generated-sources/train</generatedSourcesDirectory>
+              <compilerArgs combine.children="append"><arg>-Xlint:-path,-serial</arg></compilerArgs>
+              <proc>none</proc>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <!-- Delete the jars of earlier builds, which would be on the module path beside the new ones. -->

@@ -126,7 +126,7 @@ Write through one node and read through another; any node takes any request:
   curl$curl_tls $scheme://$(http 3)/cluster/nodes
   curl$curl_tls -X POST $scheme://$(http 1)/cluster/leadership/stepdown
 With the client:
-  alias kvcli='$JAVA --enable-native-access=io.raftkv.client.cli -p $root/bootstrap/target/lib -m io.raftkv.client.cli/io.raftkv.client.cli.KvCli'
+  alias kvcli="$(printf %q "$root"/bootstrap/target/dist/raftkv-*/bin/kvcli)"
   kvcli$cli_tls --server $(http 1),$(http 2),$(http 3) put greeting hello
   kvcli$cli_tls --server $(http 3) get greeting
 Stop it, and start it again with the same data:

@@ -10,6 +10,4 @@ cp -r "$root"/bootstrap/target/dist/raftkv-*/ "$to/raftkv"
 "$jdk/bin/java" "$root/deploy/packages/TrimJars.java" "$to/raftkv/lib"
 # A cache fits only jars with the same time, which an image's layers may round to the next second.
 touch -d "@$(date +%s)" "$to"/raftkv/lib/*.jar
-TRAINING_JAVA="$jdk/bin/java"
-export TRAINING_JAVA
-ARCHIVE=no JAVA_HOME="$to/java" "$root/bootstrap/src/train/make-dist.sh" "$to/raftkv"
+JAVA_HOME="$to/java" "$to/raftkv/bin/raftkv" train

@@ -41,8 +41,7 @@ wait $!
 time=$(date -u -r "$(echo "$folder"/lib/picocli-*.jar)" +%FT%TZ)
 find "$folder" -exec touch -h -d "$time" {} +
 if [ "${CACHES:-yes}" = yes ]; then
-  echo "Recording the AOT caches under load"
-  ARCHIVE=no TRAINING_JAVA="$jdk/bin/java" "$root/bootstrap/src/train/make-dist.sh" "$folder" >/dev/null
+  "$folder/bin/raftkv" train >/dev/null
 fi
 echo "Packing the .deb, the .rpm and the tar.gz with that runtime"
 

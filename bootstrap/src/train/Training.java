@@ -26,7 +26,7 @@ import java.util.logging.LogManager;
  * <p>On a busy machine requests fail and leaders change, so each step is repeated until it has
  * succeeded. The run fails if a node ends, or if a step does not succeed in time.
  *
- * <p>Usage: {@code java -cp 'lib/*' Training.java DISTRIBUTION FOLDER SECONDS}. The recordings are
+ * <p>The arguments are the distribution, a folder and the seconds of load. The recordings are
  * {@code raftkv.conf}, {@code kvcli.conf} and {@code kvcli-grpc.conf} in the folder.
  */
 final class Training {
@@ -75,7 +75,7 @@ final class Training {
     LogManager.getLogManager().reset(); // gRPC logs failed calls, which are repeated here
     Path dist = Path.of(arguments[0]);
     try {
-      NewerClasses.convertJars(dist.resolve("lib"));
+      CacheableJars.convertJars(dist.resolve("lib"));
       new Training(new TrainingCluster(dist, Path.of(arguments[1])))
           .run(Duration.ofSeconds(Integer.parseInt(arguments[2])));
     } catch (TrainingCluster.Fault | IOException e) {

@@ -88,11 +88,7 @@ final class TrainingCluster {
   /** Restarts n1 for its recording, which thus includes the reading of a snapshot and a log. */
   void beginRecording() throws IOException, InterruptedException {
     var _ = await("n1", nodes.getFirst().process().destroyForcibly());
-    // Without a cache, the JVM reads its list of providers before SecurityProviders can shorten it.
-    Files.writeString(work.resolve("providers"), "security.provider.6=\n");
-    nodes.set(
-        0,
-        startNode(0, recording("raftkv") + NO_LOADING + " -Djava.security.properties=providers"));
+    nodes.set(0, startNode(0, recording("raftkv") + NO_LOADING));
   }
 
   TrainingCertificate certificate() {
@@ -189,7 +185,7 @@ final class TrainingCluster {
 
   private String ending(String name, Process process) throws IOException {
     List<String> lines = Files.readAllLines(log(name), StandardCharsets.ISO_8859_1);
-    return "%s ended with exit code %d%s. Its last lines:%n%s"
+    return "%s ended with exit code %s%s. Its last lines:%n%s"
         .formatted(
             name,
             process.exitValue(),

@@ -21,8 +21,8 @@ final class SecurityProviders {
 
   /**
    * Removes the unused providers from the end of Java's list, so any that the operator has added
-   * stay. Java reads the list at the first use of cryptography. A JVM without an AOT cache has done
-   * so already, for the signatures of its modules.
+   * stay. Java reads the list at the first use of cryptography. A JVM with a signed module has done
+   * so already, for the signature.
    */
   static void dropUnused() {
     if (System.getProperty("java.security.krb5.conf") != null

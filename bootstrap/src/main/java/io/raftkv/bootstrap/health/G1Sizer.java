@@ -12,7 +12,8 @@ import java.util.concurrent.Semaphore;
  * Sizes G1's heap by its live data. G1 marks once the old generation fills a fixed part of the
  * heap. It then resizes the heap by a ratio of free to used memory, but the garbage still counts as
  * used. With a fixed ratio, the heap therefore either grows in each cycle, or shrinks until G1
- * marks all the time. This class keeps the ratio at the value that gives the right size. For one
+ * marks all the time. This class keeps the ratio at the value that gives the right size. From Java
+ * 26 on, G1 applies the ratio only after a periodic collection, as when a burst has ended. For one
  * thread.
  */
 final class G1Sizer {
@@ -21,6 +22,8 @@ final class G1Sizer {
   private static final String LEAST_FREE = "MinHeapFreeRatio";
   private static final String MOST_FREE = "MaxHeapFreeRatio";
   private static final String IDLE_INTERVAL = "G1PeriodicGCInterval";
+  private static final String MARKING =
+      Runtime.version().feature() >= 27 ? "G1IHOP" : "InitiatingHeapOccupancyPercent";
 
   /** The ratio that bin/kvstore sets. */
   private static final int LAUNCHER_PERCENT = 40;
@@ -99,7 +102,7 @@ final class G1Sizer {
     }
     Runtime runtime = Runtime.getRuntime();
     long interval = flag(jvm, IDLE_INTERVAL);
-    G1Sizer sizer = new G1Sizer(flag(jvm, "InitiatingHeapOccupancyPercent"), runtime.totalMemory());
+    G1Sizer sizer = new G1Sizer(flag(jvm, MARKING), runtime.totalMemory());
     List<GarbageCollectorMXBean> markers =
         ManagementFactory.getGarbageCollectorMXBeans().stream()
             .filter(collector -> !collector.getName().contains("Young"))

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /**
  * The distribution's scripts in a folder of their own, with a fake JVM that prints its arguments.
- * The fake resolves the module path, and reads the start cache.
+ * The fake resolves the module path, and reads the start cache. Its list of flags has only two.
  */
 final class FakeJvm {
   private static final Path SCRIPTS = Path.of("../../bootstrap/src/dist/bin");
@@ -19,6 +19,9 @@ final class FakeJvm {
   private static final String JAVA =
       """
       #!/bin/sh
+      case $* in *PrintFlagsFinal*)
+        printf '%s\\n' ' bool UseCompactObjectHeaders = true' ' uint GCTimeRatio = 24' && exit
+      esac
       before=
       for argument in "$@"; do
         case $before$argument in

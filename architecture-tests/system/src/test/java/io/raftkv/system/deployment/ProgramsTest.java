@@ -123,16 +123,39 @@ final class ProgramsTest {
     }
   }
 
-  @Test
-  void aLaterJavaGetsNoDiagnosticOrExperimentalFlags() throws Exception {
+  private void becomeJava(int release) throws IOException {
+    Files.writeString(
+        folder.resolve("a Java's $HOME/release"), "JAVA_VERSION=\"" + release + ".0.1\"\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "25, InitiatingHeapOccupancyPercent, true",
+    "26, InitiatingHeapOccupancyPercent, false",
+    "27, G1IHOP, false"
+  })
+  void eachTestedJavaGetsTheTuningAndTheCache(int release, String marking, boolean hasDelays)
+      throws Exception {
     FakeJvm.install(folder);
-    assertTrue(flagsOf("kvstore", "").contains("-XX:+UnlockExperimentalVMOptions"));
-    Files.writeString(folder.resolve("a Java's $HOME/release"), "JAVA_VERSION=\"29.0.1\"\n");
+    becomeJava(release);
+    List<String> lines = flagsOf("kvstore", "-Xmx1g");
+    assertTrue(
+        lines.containsAll(
+            List.of("-XX:" + marking + "=75", "-XX:GCTimeRatio=1", "cache raftkv.aot")),
+        lines::toString);
+    assertEquals(hasDelays, lines.contains("-XX:Tier0ProfileDelayFactor=1"), lines::toString);
+  }
+
+  @Test
+  void aLaterJavaGetsOnlyTheFlagsThatItLists() throws Exception {
+    FakeJvm.install(folder);
+    becomeJava(99);
     for (String program : PROGRAMS) {
-      List<String> lines = flagsOf(program, "");
+      List<String> lines = flagsOf(program, "-Xmx1g");
       assertTrue(lines.contains("-XX:+UseCompactObjectHeaders"), lines::toString);
+      assertEquals(program.equals("kvstore"), lines.contains("-XX:GCTimeRatio=1"));
       assertFalse(
-          lines.stream().anyMatch(line -> line.matches("-XX:\\+Unlock.*|.*Ratio=.*|cache .+")),
+          lines.stream().anyMatch(line -> line.matches(".*(Unlock|FreeRatio|Replay|Ignore).*")),
           lines::toString);
     }
   }

@@ -36,6 +36,10 @@ public final class Doctor {
     RunningNodes runningNodes = new HttpRunningNodes(configuration, clock);
     checks.add(new SettingsCheck(configuration));
     checks.add(new MachineCheck(configuration, Machine.here(), () -> ServerJvm.by(environment)));
+    String home = System.getProperty("raftkv.home"); // set by bin/raftkv; the jar uses no cache
+    if (home != null) {
+      checks.add(new AotCacheCheck(Path.of(home)));
+    }
     Path data = configuration.value(Settings.DATA_DIR);
     DataDirectory found = DataDirectory.read(data, configuration.raftFolder(), IoErrors::describe);
     checks.add(() -> refusals(found, configuration.value(Settings.RAFT_ENABLED)));

@@ -27,6 +27,14 @@ record ServerJvm(long heapBytes, long regionBytes) {
       Pattern.compile(
           "-Xm[sx].*|-XX:[+-]?(Unlock\\w*|Use\\w*GC|G1\\w*|\\w*HeapSize|\\w*RAM\\w*)(=.*)?");
 
+  /** The variables from which the server's JVM gets flags. */
+  static final List<String> FLAG_VARIABLES =
+      List.of(
+          "KVSTORE_GC", "KVSTORE_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
+
+  private static final Pattern COLLECTOR =
+      Pattern.compile("-XX:\\+Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC");
+
   private static final Pattern USES_G1 = Pattern.compile("\\sUseG1GC\\s+= true");
 
   /** A source of these values. */
@@ -45,7 +53,10 @@ record ServerJvm(long heapBytes, long regionBytes) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     // A JVM on a small machine would choose the serial collector, but bin/kvstore does not.
-    command.add("-XX:+AlwaysActAsServerClassMachine");
+    if (FLAG_VARIABLES.stream()
+        .noneMatch(name -> COLLECTOR.matcher(environment.getOrDefault(name, "")).find())) {
+      command.add("-XX:+UseG1GC");
+    }
     Stream.of(
             REGIONS,
             environment.getOrDefault("KVSTORE_GC", ""),

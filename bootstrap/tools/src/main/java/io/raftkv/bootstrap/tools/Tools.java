@@ -42,6 +42,7 @@ import picocli.CommandLine.Model.OptionSpec;
     footer = {
       "",
       "raftkv serve starts the server, as kvstore does; the client is kvcli.",
+      "raftkv train records the AOT caches for this machine's Java, for quicker starts.",
       "Revisions are RaftKV's own. Those of etcd's API, which convert prints, are higher by one.",
       "raftkv COMMAND --help shows a command's options."
     })

@@ -1,3 +1,4 @@
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.classfile.ClassFile;
@@ -16,23 +17,32 @@ import java.util.Collections;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
 
 /**
- * Gives the classes of Java 5 in the distribution the format of Java 8, because the JVM cannot put
- * them into an AOT cache. The distribution's jars must be on the class path.
+ * Changes the jars of the distribution that stand in the way of an AOT cache. The distribution's
+ * jars must be on the class path.
  *
- * <p>The JVM would load the old classes and their subclasses from their modules. It would then
- * refuse the cached classes of the same packages ("sealing violation"), because the path of the
- * modules in the recording is a link.
+ * <p>Classes of Java 5 get the format of Java 8, because the JVM cannot put them into a cache. The
+ * JVM would load the old classes and their subclasses from their modules. It would then refuse the
+ * cached classes of the same packages ("sealing violation"), because the path of the modules in the
+ * recording is a link.
+ *
+ * <p>Signed jars lose their signatures. No cache takes their classes, and Java 27 creates no cache
+ * at all with such a jar on the module path. Bouncy Castle needs its signature only as a security
+ * provider, and RaftKV does not use that.
  */
-final class NewerClasses {
-  private static final String OLD_JARS = "{javax.inject,picocli}-*.jar";
+final class CacheableJars {
+  private static final String JARS = "{javax.inject,picocli,bcpkix,bcprov,bcutil}-*.jar";
+  private static final String SIGNATURE = "META-INF/[^/]+\\.(SF|DSA|RSA|EC)";
   private static final String NOTICE = "META-INF/CHANGES";
+  private static final String CHANGES =
+      "RaftKV removed any signature, and gave any classes of Java 5 the format of Java 8.\n";
 
-  private NewerClasses() {}
+  private CacheableJars() {}
 
   static void convertJars(Path lib) throws IOException {
-    try (DirectoryStream<Path> jars = Files.newDirectoryStream(lib, OLD_JARS)) {
+    try (DirectoryStream<Path> jars = Files.newDirectoryStream(lib, JARS)) {
       for (Path jar : jars) {
         convert(jar);
       }
@@ -42,7 +52,7 @@ final class NewerClasses {
   private static void convert(Path jar) throws IOException {
     FileTime time = Files.getLastModifiedTime(jar);
     Path newer = Files.createTempFile(jar.toAbsolutePath().getParent(), "newer", null);
-    try (JarFile in = new JarFile(jar.toFile());
+    try (JarFile in = new JarFile(jar.toFile(), false);
         JarOutputStream out = new JarOutputStream(Files.newOutputStream(newer))) {
       if (in.getEntry(NOTICE) != null) {
         Files.delete(newer);
@@ -51,19 +61,28 @@ final class NewerClasses {
       for (JarEntry entry : Collections.list(in.entries())) {
         try (InputStream content = in.getInputStream(entry)) {
           byte[] bytes = content.readAllBytes();
-          write(out, entry, entry.getName().endsWith(".class") ? convert(bytes) : bytes);
+          if (entry.getName().equals(JarFile.MANIFEST_NAME)) {
+            write(out, entry, withoutDigests(in.getManifest()));
+          } else if (!entry.getName().matches(SIGNATURE)) {
+            write(out, entry, entry.getName().endsWith(".class") ? convert(bytes) : bytes);
+          }
         }
       }
       JarEntry notice = new JarEntry(NOTICE);
       notice.setLastModifiedTime(time);
-      write(
-          out,
-          notice,
-          "RaftKV gave the classes the format of Java 8.\n".getBytes(StandardCharsets.UTF_8));
+      write(out, notice, CHANGES.getBytes(StandardCharsets.UTF_8));
     }
     Files.setLastModifiedTime(newer, time); // a cache fits only jars with the same time
     Files.setPosixFilePermissions(newer, Files.getPosixFilePermissions(jar));
     Files.move(newer, jar, StandardCopyOption.REPLACE_EXISTING);
+  }
+
+  private static byte[] withoutDigests(Manifest manifest) throws IOException {
+    Manifest main = new Manifest();
+    main.getMainAttributes().putAll(manifest.getMainAttributes());
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    main.write(bytes);
+    return bytes.toByteArray();
   }
 
   private static void write(JarOutputStream out, JarEntry from, byte[] bytes) throws IOException {
