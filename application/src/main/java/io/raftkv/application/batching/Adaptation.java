@@ -24,6 +24,8 @@ public enum Adaptation {
   DELAYED_MESSAGES,
   /** A gRPC connection has had its share of its event loop. */
   READ_TURN,
+  /** A large gRPC message arrives before its turn, since a proxy would hold up others. */
+  BUFFERED_MESSAGE,
   /** A connection's excess of requests has been refused on arrival for one more tick. */
   SHEDDING,
   /** The account of the load counts only a sample, for up to two seconds. */

@@ -26,9 +26,16 @@ public final class ByteBudget {
 
   private final MemoryPool turns;
   private final MemoryPool reserve; // nobody waits for it
+  private final ProxyBuffers proxyBuffers;
 
+  /** Creates a budget whose proxy buffers are three times as large. */
   public ByteBudget(long bytesMax, Scheduler scheduler) {
+    this(bytesMax, 3 * bytesMax, scheduler);
+  }
+
+  public ByteBudget(long bytesMax, long proxyBytesMax, Scheduler scheduler) {
     this.bytesMax = bytesMax;
+    proxyBuffers = new ProxyBuffers(proxyBytesMax, scheduler::nanoTime);
     Object lock = new Object();
     Executor later = scheduler.delayed(STALL_CHECK, scheduler.pool());
     turns =
@@ -53,6 +60,18 @@ public final class ByteBudget {
   /** Returns the memory that the requests with a turn may take together. */
   public long turnBytes() {
     return turns.limit;
+  }
+
+  /** Returns whether a request waits for its turn. */
+  public boolean hasWaiters() {
+    synchronized (turns.lock) {
+      return turns.hasWaiters();
+    }
+  }
+
+  /** Returns the memory for requests that arrive before their turns, apart from this budget. */
+  public ProxyBuffers proxyBuffers() {
+    return proxyBuffers;
   }
 
   /** Takes the bytes if enough are left. Close to the limit, two calls at once may both fail. */

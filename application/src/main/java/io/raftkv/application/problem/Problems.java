@@ -315,6 +315,15 @@ public final class Problems {
         "the bodies of other requests take all the memory there is; retry later");
   }
 
+  /** Returns the problem of a request that can wait neither at its proxy nor at the node. */
+  public static Problem noMemoryBehindProxy() {
+    return new Problem(
+        Kind.UNAVAILABLE,
+        "overloaded",
+        "the proxy sends more large requests at once than the node can buffer; retry later, send"
+            + " fewer at a time, or give the node a larger heap");
+  }
+
   /** Returns the problem of a request that stopped arriving while others needed its memory. */
   public static Problem requestStalled() {
     return new Problem(

@@ -140,7 +140,7 @@ interface EndpointModule {
         slow,
         load,
         responseBudget,
-        new ByteBudget(heap.requestBytes(), environment.scheduler()),
+        new ByteBudget(heap.requestBytes(), heap.proxyBytes(), environment.scheduler()),
         standby,
         standbyFeed);
   }

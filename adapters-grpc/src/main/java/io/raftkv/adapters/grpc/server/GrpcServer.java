@@ -152,7 +152,8 @@ public final class GrpcServer {
                             RequestMemory.clientOf(channel),
                             budget,
                             unaskedBytes,
-                            System::nanoTime)));
+                            System::nanoTime),
+                        budget));
         return connection;
       }
     };

@@ -200,7 +200,7 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
       large = message;
       Deadline end = deadline;
       long nanosLeft = end == null ? Long.MAX_VALUE : end.timeRemaining(TimeUnit.NANOSECONDS);
-      message.stream.close(message.number);
+      message.stream.close(message.number, message::cannotWait);
       message.stream.turns().add(message, message.bytes, nanosLeft, hasHadTurn);
       count();
     }
@@ -432,6 +432,15 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
       @Override
       public void shed() {
         later(() -> refuse(Problems.of(Refusal.OVERLOADED)));
+      }
+
+      void cannotWait() {
+        later(
+            () -> {
+              if (!hasBegun) {
+                refuse(Problems.noMemoryBehindProxy());
+              }
+            });
       }
 
       @Override

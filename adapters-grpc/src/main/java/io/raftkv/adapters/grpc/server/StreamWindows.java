@@ -1,5 +1,7 @@
 package io.raftkv.adapters.grpc.server;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
@@ -12,6 +14,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2LocalFlowController;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Settings;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
+import io.raftkv.application.budget.ByteBudget;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * HTTP/2's flow control for the requests of one connection. Each stream has a small window, which
  * opens for a larger message only once its memory is there. It is narrower still while the
  * connection is crowded. The connection's own window never closes, so a stream that waits holds up
- * no other. For one event loop.
+ * no other. Behind a proxy, that takes {@link ProxyBuffering}. For one event loop.
  */
 final class StreamWindows extends Http2FrameListenerDecorator {
 
@@ -35,6 +38,9 @@ final class StreamWindows extends Http2FrameListenerDecorator {
   /** gRPC puts a flag and the length before each message. */
   private static final int PREFIX_BYTES = 5;
 
+  /** The payload of our pings, which gRPC's own do not have. */
+  private static final long PING = 0x5354414c4cL;
+
   /** The window of the stream whose call gRPC is creating on this thread. */
   private static final ThreadLocal<@Nullable Window> OPENING = new ThreadLocal<>();
 
@@ -44,8 +50,11 @@ final class StreamWindows extends Http2FrameListenerDecorator {
   private final Http2LocalFlowController flow;
   private final Http2Connection.PropertyKey windows;
   private final ConnectionTurns turns;
+  private final StallProbe probe = new StallProbe(this::ping);
+  private final ProxyBuffering buffering;
 
-  private StreamWindows(Channel channel, Http2ConnectionHandler http2, ConnectionTurns turns) {
+  private StreamWindows(
+      Channel channel, Http2ConnectionHandler http2, ConnectionTurns turns, ByteBudget budget) {
     super(http2.decoder().frameListener());
     this.channel = channel;
     this.http2 = http2;
@@ -53,12 +62,13 @@ final class StreamWindows extends Http2FrameListenerDecorator {
     connection = http2.connection();
     flow = http2.decoder().flowController();
     windows = connection.newKey();
+    buffering = new ProxyBuffering(budget, probe, this::afterTick);
   }
 
   /** Puts the flow control before gRPC's listener. Call this before the first stream. */
-  static void install(Channel channel, ConnectionTurns turns) {
+  static void install(Channel channel, ConnectionTurns turns, ByteBudget budget) {
     Http2ConnectionHandler http2 = channel.pipeline().get(Http2ConnectionHandler.class);
-    StreamWindows installed = new StreamWindows(channel, http2, turns);
+    StreamWindows installed = new StreamWindows(channel, http2, turns, budget);
     http2.decoder().frameListener(installed);
     installed.resize(installed.connection.connectionStream(), installed.connectionBytes());
     turns.onChange(installed::announceWindow);
@@ -68,11 +78,39 @@ final class StreamWindows extends Http2FrameListenerDecorator {
     return turns.isCrowded() ? NARROW_BYTES : STREAM_BYTES;
   }
 
-  /** A client can send one such window before it learns of narrow ones, so memory limits it. */
+  /**
+   * A client can send one such window before it learns of narrow ones, so memory limits it.
+   * Buffered bytes stay in the window, and Netty refills it only once half of it has been read.
+   */
   private int connectionBytes() {
-    return turns.isCrowded()
-        ? CONNECTION_BYTES
-        : Math.clamp(turns.earlyBytes(), CONNECTION_BYTES_MIN, CONNECTION_BYTES);
+    int usual =
+        turns.isCrowded()
+            ? CONNECTION_BYTES
+            : Math.clamp(turns.earlyBytes(), CONNECTION_BYTES_MIN, CONNECTION_BYTES);
+    return Math.toIntExact(usual + 2 * buffering.bufferedBytes());
+  }
+
+  private void afterTick(Runnable step) {
+    if (channel.isActive()) {
+      var _ = channel.eventLoop().schedule(step, ProxyBuffering.TICK.toNanos(), NANOSECONDS);
+    }
+  }
+
+  private void ping() {
+    ChannelHandlerContext context = channel.pipeline().context(http2);
+    if (context != null && channel.isActive()) {
+      var _ = http2.encoder().writePing(context, false, PING, context.newPromise());
+      channel.flush();
+    }
+  }
+
+  @Override
+  public void onPingAckRead(ChannelHandlerContext context, long payload) throws Http2Exception {
+    if (payload == PING) {
+      probe.noteAnswer();
+    } else {
+      super.onPingAckRead(context, payload);
+    }
   }
 
   private void announceWindow() {
@@ -120,11 +158,12 @@ final class StreamWindows extends Http2FrameListenerDecorator {
       throws Http2Exception {
     Http2Stream stream = connection.stream(id);
     Window window = stream == null ? null : stream.getProperty(windows);
-    if (window != null) {
-      window.findMessages(data);
-      window.reportFrame(isLast);
+    if (window == null) {
+      return super.onDataRead(context, id, data, padding, isLast);
     }
-    return super.onDataRead(context, id, data, padding, isLast);
+    buffering.progressed(window);
+    // gRPC consumes the other bytes once it has read them.
+    return window.keep(data, isLast) ? padding : window.pass(context, data, padding, isLast);
   }
 
   /** Only now do open streams get an announced window, which they may have used up already. */
@@ -165,7 +204,7 @@ final class StreamWindows extends Http2FrameListenerDecorator {
   }
 
   /** The window of one stream. */
-  final class Window {
+  final class Window implements ProxyBuffering.Message {
     private final Http2Stream stream;
     private int message = -1; // the number of the last message whose prefix has arrived
     private long messageBytes;
@@ -176,9 +215,88 @@ final class StreamWindows extends Http2FrameListenerDecorator {
     private int closedAt; // the number of the message for which the window was closed
     private @Nullable FirstMessage first; // until it has arrived
     private long lastBytes; // the last four of that message, in little-endian order
+    private Runnable refusal = () -> {}; // of the message for which the window was closed
+
+    // The frames that gRPC does not get before the message's turn. The fields above do not know
+    // them.
+    private boolean isBuffering;
+    private @Nullable ByteBuf kept;
+    private boolean isLastKept;
 
     private Window(Http2Stream stream) {
       this.stream = stream;
+    }
+
+    private int pass(ChannelHandlerContext context, ByteBuf data, int padding, boolean isLast)
+        throws Http2Exception {
+      findMessages(data);
+      reportFrame(isLast);
+      return StreamWindows.super.onDataRead(context, stream.id(), data, padding, isLast);
+    }
+
+    /** Copies the frame into the buffer, and returns false if gRPC must read it now. */
+    private boolean keep(ByteBuf data, boolean isLast) {
+      if (isBuffering && data.readableBytes() > unsentBytes()) {
+        buffering.remove(this); // the next message begins, and only this one has a buffer
+        passKept();
+      }
+      if (isBuffering) {
+        if (kept == null) {
+          kept = channel.alloc().directBuffer((int) missingBytes, (int) missingBytes);
+        }
+        kept.writeBytes(data, data.readerIndex(), data.readableBytes());
+        isLastKept = isLast;
+      }
+      return isBuffering;
+    }
+
+    /** Ends the buffering, and gives gRPC what has arrived. It may call the handler. */
+    private void passKept() {
+      ByteBuf data = kept;
+      kept = null;
+      isBuffering = false;
+      if (data == null) {
+        return;
+      }
+      ChannelHandlerContext context = channel.pipeline().context(http2);
+      try {
+        if (context != null && stream.state() != Http2Stream.State.CLOSED) {
+          var _ = pass(context, data, 0, isLastKept);
+        }
+      } catch (Http2Exception e) {
+        channel.pipeline().fireExceptionCaught(e);
+      } finally {
+        data.release();
+      }
+      resize(connection.connectionStream(), connectionBytes());
+      channel.flush();
+    }
+
+    @Override
+    public long unsentBytes() {
+      return missingBytes - (kept == null ? 0 : kept.readableBytes());
+    }
+
+    @Override
+    public boolean hasWindow() {
+      return stream.state() != Http2Stream.State.CLOSED
+          && flow.windowSize(stream) > 0
+          && flow.windowSize(connection.connectionStream()) > 0;
+    }
+
+    @Override
+    public void buffer() {
+      isBuffering = true;
+      // A smaller initial window, announced later, takes its difference from this one.
+      resize(stream, (int) missingBytes + 2 * Http2CodecUtil.DEFAULT_WINDOW_SIZE);
+      resize(stream, 0);
+      resize(connection.connectionStream(), connectionBytes());
+      channel.flush();
+    }
+
+    @Override
+    public void refuse() {
+      refusal.run();
     }
 
     private void findMessages(ByteBuf data) {
@@ -257,17 +375,26 @@ final class StreamWindows extends Http2FrameListenerDecorator {
       return number == message && missingBytes > 0 && isLarge(messageBytes) ? messageBytes : 0;
     }
 
-    /** Lets the client send no more of this message than it may already. */
-    void close(int number) {
+    /**
+     * Lets the client send no more of this message than it may already.
+     *
+     * @param refusal ends the call if the message cannot wait
+     */
+    void close(int number, Runnable refusal) {
+      this.refusal = refusal;
       isClosed = true;
       closedAt = number;
       resize(stream, 0);
+      buffering.awaitsTurn(this);
     }
 
     /** Lets the client send the rest of its message. Later ones have the usual window again. */
     void open() {
       isClosed = false;
-      if (missingBytes > 0) {
+      buffering.hasTurn(this);
+      if (isBuffering) {
+        later(this::passKept); // the caller holds a lock
+      } else if (missingBytes > 0) {
         // Netty announces a window only if at least half of it is new.
         long bytes = Math.max(messageBytes + STREAM_BYTES, 2L * Http2CodecUtil.DEFAULT_WINDOW_SIZE);
         resize(stream, (int) bytes);
@@ -280,6 +407,10 @@ final class StreamWindows extends Http2FrameListenerDecorator {
 
     /** Gives a stream the usual window again, if this message has arrived while it was closed. */
     void reset(int number) {
+      if (number == closedAt) {
+        buffering.remove(this);
+        passKept();
+      }
       if (stream.state() == Http2Stream.State.OPEN && isClosed && number == closedAt) {
         isClosed = false;
         resize(stream, flow.initialWindowSize());

@@ -173,6 +173,11 @@ public record HeapBudget(long maxBytes, long heapBytes, Configuration configurat
     return Math.max(heapBytes / 16, 8 * EtcdSettings.plannedRequestBytes(configuration));
   }
 
+  /** Returns the limit for the large requests from proxies that wait outside the heap. */
+  public long proxyBytes() {
+    return maxBytes / 16 * 3;
+  }
+
   /** Returns the limit for the requests that wait for their turns at the store. */
   public long waitingBytes() {
     return Math.min(heapBytes / 16, leftBytes() / 5);
