@@ -23,9 +23,10 @@ import (
 
 // progress is what the greedy process has achieved so far.
 type progress struct {
-	Useful, Sent, Failed int64
-	Seconds              float64
-	Why                  any
+	Useful, Sent, Failed      int64
+	Seconds                   float64
+	Why                       any
+	LostLeases, RenewalMillis int64
 }
 
 var useful, sent atomic.Int64
@@ -207,6 +208,11 @@ func peakRate() float64 {
 
 // greedy runs a case and prints its progress. It ends with the case, or when nobody reads that output.
 func greedy() {
+	if *ownLeases {
+		for _, conn := range conns {
+			keepLease(conn)
+		}
+	}
 	start, done := time.Now(), make(chan bool)
 	go func() {
 		cases[caseNumber()].run()
@@ -223,6 +229,7 @@ func greedy() {
 		case isDone = <-done:
 		case <-time.After(100 * time.Millisecond):
 		}
-		json.NewEncoder(os.Stdout).Encode(progress{useful.Load(), sent.Load(), failed.Load(), time.Since(start).Seconds(), why.Load()})
+		json.NewEncoder(os.Stdout).Encode(progress{useful.Load(), sent.Load(), failed.Load(), time.Since(start).Seconds(), why.Load(),
+			lostLeases.Load(), renewalMillis.Load()})
 	}
 }

@@ -353,5 +353,6 @@ func overload(nodes int) {
 	result["elections"], result["dead_nodes"], result["seconds"] = q.term-term, guardMemory(child.Process), gone.Sub(start).Seconds()
 	result["rate"], result["greedy_failed"], result["greedy_why"] = float64(work.Useful)/work.Seconds, work.Failed, work.Why
 	result["greedy_seconds"] = work.Seconds
+	result["greedy_lost_leases"], result["greedy_renewal_max"] = work.LostLeases, work.RenewalMillis
 	json.NewEncoder(os.Stdout).Encode(result)
 }
