@@ -45,6 +45,13 @@ san() {
   )
 }
 
+# request FILE NAME: creates a key, and a request for its certificate. LibreSSL, the openssl of macOS, would spell out
+# the parameters of the curve, and Java takes only its name.
+request() {
+  run req -new -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -pkeyopt ec_param_enc:named_curve -nodes \
+    -subj "/CN=$2" -keyout "$work/$1-key.pem" -out "$work/request"
+}
+
 # issue FILE NAME USAGES [HOST...]: creates a key and a certificate for it, signed by the authority.
 issue() {
   local file=$1 name=$2 usages=$3
@@ -57,15 +64,17 @@ issue() {
     echo "authorityKeyIdentifier=keyid"
     [ $# -eq 0 ] || echo "subjectAltName=$(san "$@")"
   } >"$work/extensions"
-  run req -new -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj "/CN=$name" \
-    -keyout "$work/$file-key.pem" -out "$work/request"
+  request "$file" "$name"
   run x509 -req -sha256 -days "$days" -in "$work/request" -CA "$work/ca-cert.pem" -CAkey "$work/ca-key.pem" \
     -set_serial "0x$(openssl rand -hex 16)" -extfile "$work/extensions" -out "$work/$file-cert.pem"
 }
 
-run req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -sha256 -days "$authority_days" \
-  -subj "/CN=RaftKV development authority" -addext "keyUsage=critical,keyCertSign,cRLSign" \
-  -keyout "$work/ca-key.pem" -out "$work/ca-cert.pem"
+# The extensions of req -x509 would depend on the machine's openssl.cnf.
+printf '%s\n' basicConstraints=critical,CA:TRUE keyUsage=critical,keyCertSign,cRLSign subjectKeyIdentifier=hash \
+  >"$work/extensions"
+request ca "RaftKV development authority"
+run x509 -req -sha256 -days "$authority_days" -in "$work/request" -signkey "$work/ca-key.pem" \
+  -set_serial "0x$(openssl rand -hex 16)" -extfile "$work/extensions" -out "$work/ca-cert.pem"
 machine=$(hostname 2>/dev/null || true)
 [ "$machine" != localhost ] || machine=
 # Use one array that is never empty: bash 3.2, which macOS has, treats an empty array as unset.

@@ -3,6 +3,7 @@ package io.raftkv.trust;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.cert.CRL;
@@ -26,6 +27,9 @@ import javax.net.ssl.X509ExtendedKeyManager;
  * @param setting the setting, flag or variable that names the file
  */
 public record PemText(String setting, String file, String text) {
+  /** The identifier 1.2.840.10045.1.1 in DER, with which the parameters of a curve begin. */
+  private static final String PRIME_FIELD = "\u0006\u0007*\u0086H\u00ce=\u0001\u0001";
+
   private static final Pattern BLOCK =
       Pattern.compile(
           "(?m)^#.*|-----BEGIN ([A-Z0-9 ]+)-----((?:[^-]++|-(?!----))*+)(-----END \\1-----)?");
@@ -51,7 +55,7 @@ public record PemText(String setting, String file, String text) {
       List<Certificate> found = new ArrayList<>();
       for (byte[] block : blocks("(X509 |TRUSTED )?CERTIFICATE")) {
         ByteArrayInputStream bytes = new ByteArrayInputStream(block);
-        found.add(factory.generateCertificate(bytes));
+        found.add(certificate(factory, bytes, block));
         if (bytes.available() > 0 && !text.contains("BEGIN TRUSTED")) { // openssl's trust settings
           throw new CertificateException("bytes follow the certificate");
         }
@@ -66,6 +70,22 @@ public record PemText(String setting, String file, String text) {
       // reported below
     }
     throw error("it holds no certificate in PEM form, or a damaged one; replace it");
+  }
+
+  private Certificate certificate(
+      CertificateFactory factory, ByteArrayInputStream bytes, byte[] block)
+      throws CertificateException {
+    try {
+      return factory.generateCertificate(bytes);
+    } catch (CertificateException e) {
+      if (new String(block, StandardCharsets.ISO_8859_1).contains(PRIME_FIELD)) {
+        throw error(
+            "its key spells out the parameters of its curve, as the openssl of macOS does, and"
+                + " Java needs the curve's name; create key and certificate anew with"
+                + " -pkeyopt ec_param_enc:named_curve");
+      }
+      throw e;
+    }
   }
 
   /** Returns all revocation lists in the text, at least one. It may also be one list in DER. */

@@ -21,8 +21,8 @@ public final class CertifiedKey {
   /** The advice for users whose key is refused or accepted by few clients. */
   public static final String ADVICE =
       "create a key on the curve P-256 by openssl req -newkey ec -pkeyopt ec_paramgen_curve:P-256"
-          + " -nodes -keyout key.pem -out request.pem -subj /CN=HOST, and let your authority sign"
-          + " the request";
+          + " -pkeyopt ec_param_enc:named_curve -nodes -keyout key.pem -out request.pem"
+          + " -subj /CN=HOST, and let your authority sign the request";
 
   private static final Set<String> KINDS = Set.of("RSA", "EC", "EdDSA");
   private static final Set<String> CURVES = Set.of("secp256r1", "secp384r1", "secp521r1");
