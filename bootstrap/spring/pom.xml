@@ -28,7 +28,6 @@
     <!-- Their classes have these annotations. -->
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-client-testing</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-embedded</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-test</artifactId><version>${spring-boot.version}</version><scope>test</scope></dependency>
     <dependency>
       <groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-context</artifactId><version>4.3.0</version><scope>test</scope>
@@ -64,4 +63,15 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Without the tests, the starter is built without the server. -->
+    <profile>
+      <id>tests</id>
+      <activation><property><name>!maven.test.skip</name></property></activation>
+      <dependencies>
+        <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-embedded</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>
