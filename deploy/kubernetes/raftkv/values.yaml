@@ -7,9 +7,12 @@ cluster:
 # number, remove the nodes from the cluster with POST /cluster/remove.
 replicas: 3
 
-# The number of nodes with which the cluster started. Never change it after the first installation: further nodes join
-# the cluster.
+# The number of nodes that create the cluster, unless replicas is lower. Never change it after the first installation:
+# further nodes join the cluster.
 initialReplicas: 3
+
+# Whether the pods leave their user to the platform, as OpenShift demands. Otherwise they run as user 10001.
+openshift: false
 
 image:
   repository: raftkv

@@ -34,11 +34,11 @@ httpGet: {path: {{ index . 1 }}, port: http, scheme: {{ include "raftkv.scheme" 
 {{- end -}}
 {{- end }}
 
-{{/* The first nodes of the cluster with their addresses for other nodes. */}}
+{{/* The first nodes of the cluster with their addresses for other nodes. All of them must run to create it. */}}
 {{- define "raftkv.initialCluster" -}}
 {{- $name := include "raftkv.name" . -}}
 {{- $members := list -}}
-{{- range $i := until (int .Values.initialReplicas) -}}
+{{- range $i := until (int (min .Values.initialReplicas (.Values.replicas | default .Values.initialReplicas))) -}}
 {{- $members = append $members (printf "%s-%d=%s-%d.%s-peers.%s.svc:7000" $name $i $name $i $name $.Release.Namespace) -}}
 {{- end -}}
 {{- join "," $members -}}

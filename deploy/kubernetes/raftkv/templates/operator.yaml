@@ -23,8 +23,10 @@ spec:
       enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
+        {{- if not .Values.openshift }}
         runAsUser: 10001
         runAsGroup: 10001
+        {{- end }}
         seccompProfile: {type: RuntimeDefault}
       {{- with $image.pullSecrets }}
       imagePullSecrets: {{- toYaml . | nindent 8 }}

@@ -94,6 +94,21 @@ final class KubernetesTest {
   }
 
   @Test
+  void namesNoMoreInitialMembersThanThereArePods() throws IOException {
+    String one = Chart.render("raftkv", "replicas: 1");
+    assertTrue(one.contains("raftkv-0=") && !one.contains("raftkv-1="));
+    String five = Chart.render("raftkv", "replicas: 5");
+    assertTrue(five.contains("raftkv-2=") && !five.contains("raftkv-3="));
+  }
+
+  @Test
+  void leavesTheUserToOpenShift() throws IOException {
+    assertTrue(Chart.render("raftkv", "operator: {enabled: true}").contains("10001"));
+    assertFalse(
+        Chart.render("raftkv", "{openshift: true, operator: {enabled: true}}").contains("10001"));
+  }
+
+  @Test
   void refusesFieldsThatTheApiDoesNotKnow() {
     String misspelt = "apiVersion: v1\nkind: Service\nspec: {selektor: {}}\n";
     assertThrows(RuntimeException.class, () -> Chart.objects(misspelt));
