@@ -8,9 +8,10 @@ WORKDIR /src
 COPY . .
 # For --version: --build-arg COMMIT="$(git rev-parse HEAD)"
 ARG COMMIT
-RUN --mount=type=cache,target=/root/.m2 mvn -B -ntp -q package -Dmaven.test.skip
+RUN --mount=type=cache,target=/root/.m2 mvn -B -ntp -q package -Dmaven.test.skip -pl bootstrap -am
 # Create a small Java runtime and the distribution. AOT caches only fit the Java with which they are made.
-RUN deploy/docker/install.sh /opt
+# The base image has its own JDK in /opt/java.
+RUN deploy/docker/install.sh /out
 
 FROM golang:1.26-trixie AS etcd-tools
 COPY deploy/docker/etcd-tools.sh /
@@ -18,8 +19,8 @@ RUN /etcd-tools.sh /opt/etcd-tools
 
 # The image in etcd's place: add --target etcd. Like etcd's own, it runs as root, and has no entry point.
 FROM debian:trixie-slim AS etcd
-COPY --from=build /opt/java /opt/java
-COPY --from=build /opt/raftkv /opt/raftkv
+COPY --from=build /out/java /opt/java
+COPY --from=build /out/raftkv /opt/raftkv
 COPY --from=etcd-tools /opt/etcd-tools /opt/etcd-tools
 RUN ln -s /opt/raftkv/bin/etcd /opt/raftkv/bin/raftkv /opt/etcd-tools/bin/* /usr/local/bin/
 ENV JAVA_HOME=/opt/java \
@@ -35,8 +36,8 @@ RUN apt-get update \
  && apt-get install -y --no-install-recommends curl \
  && rm -rf /var/lib/apt/lists/* \
  && install -d -o 10001 -g 10001 -m 0700 /data
-COPY --from=build /opt/java /opt/java
-COPY --from=build /opt/raftkv /opt/raftkv
+COPY --from=build /out/java /opt/java
+COPY --from=build /out/raftkv /opt/raftkv
 # Look up host names again after five seconds, because restarted containers may have other addresses. With more than
 # two arenas, malloc keeps more memory that nobody uses.
 ENV JAVA_HOME=/opt/java \

@@ -8,7 +8,7 @@
 set -euo pipefail
 "$1/bin/jlink" --output "$2" --add-modules \
   java.se,jdk.crypto.ec,jdk.jcmd,jdk.jfr,jdk.management,jdk.management.agent,jdk.naming.dns,jdk.net,jdk.unsupported \
-  --strip-debug --no-header-files --no-man-pages --exclude-files='glob:/java.desktop/lib/**'
+  --strip-java-debug-attributes --no-header-files --no-man-pages --exclude-files='glob:/java.desktop/lib/**'
 # Debian's JDK has its licence among its documents instead.
 [ -f "$2/legal/java.base/LICENSE" ] || cp "$1/docs/copyright" "$2/legal/java.base/LICENSE"
 # jlink could add four archives of classes, of 15 MB each. Only this one fits the flags of RaftKV's scripts.
