@@ -1,5 +1,5 @@
-# Runs .ci/run on each change. For a tag such as v1.3.0, it runs all slices, and then publishes the release.
-# Set the repository's variable REGISTRY to the host of GitHub's container registry before the first tag.
+# Runs .ci/run on each change, and the README's commands on other machines. For a tag such as v1.3.0, it runs all slices,
+# and then publishes the release. docs/hacking.md has the repository's settings that the first tag needs.
 name: CI
 
 on:
@@ -15,6 +15,9 @@ defaults:
   run:
     shell: bash
 
+env:
+  REGISTRY: ${{ vars.REGISTRY }}
+
 jobs:
   test:
     runs-on: ubuntu-24.04
@@ -26,55 +29,99 @@ jobs:
     steps:
       - name: Install what the next steps need
         run: apt-get update -qq && apt-get install -y -qq --no-install-recommends bzip2 ca-certificates curl git
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # the tests of upgrades build earlier releases
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: "25"}
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with: {go-version: stable, cache: false}
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with: {node-version: "22"}
       - uses: mamba-org/setup-micromamba@v2
         with: {init-shell: none}
       - name: Run the checks
         env:
+          HOME: /root # where Java looks, too
           SLICE: ${{ github.ref_type == 'tag' && 'all' || '' }}
         run: git config --global --add safe.directory "$PWD" && .ci/run
 
-  publish:
+  readme:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - {machine: ubuntu-24.04, java: "27"} # as "tested" in bootstrap/src/dist/bin/find-java
+          - {machine: ubuntu-24.04-arm, java: "25"}
+          - {machine: macos-15, java: "25"}
+    runs-on: ${{ matrix.machine }}
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: ${{ matrix.java }}
+      - run: .ci/first-command "$JAVA_HOME"
+      - run: mvn -B -ntp verify
+
+  # Each machine builds its own images, since the build runs the server for the AOT caches.
+  images:
     if: github.ref_type == 'tag'
-    needs: test
+    needs: [test, readme]
+    strategy:
+      matrix:
+        include:
+          - {machine: ubuntu-24.04, architecture: amd64}
+          - {machine: ubuntu-24.04-arm, architecture: arm64}
+    runs-on: ${{ matrix.machine }}
+    timeout-minutes: 45
+    permissions:
+      contents: read
+      packages: write
+    env:
+      ARCHITECTURE: ${{ matrix.architecture }}
+      GH_TOKEN: ${{ github.token }}
+    steps:
+      - uses: actions/checkout@v7
+      - name: Check the tag, and name the images
+        run: .ci/tag >>"$GITHUB_ENV"
+      - name: Build and push the images
+        run: |
+          docker login "$REGISTRY" --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
+          push() {
+            docker build --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" \
+              -t "$1:$VERSION-$ARCHITECTURE" "${@:2}" .
+            docker push "$1:$VERSION-$ARCHITECTURE"
+          }
+          push "$IMAGE" -f deploy/docker/Dockerfile --build-arg COMMIT="$GITHUB_SHA"
+          push "$IMAGE-etcd" -f deploy/docker/Dockerfile --build-arg COMMIT="$GITHUB_SHA" --target etcd
+          push "$IMAGE-operator" -f deploy/docker/operator.Dockerfile
+
+  publish:
+    needs: images
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 45
     permissions:
       contents: write
       packages: write
     env:
-      REGISTRY: ${{ vars.REGISTRY }}
       GH_TOKEN: ${{ github.token }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: "25"}
       - name: Check the tag, and name the images
-        run: |
-          version=$(sed -n 's|^  <version>\(.*\)</version>|\1|p' pom.xml)
-          [ "$GITHUB_REF_NAME" = "v$version" ] || { echo "::error::pom.xml has the version $version"; exit 1; }
-          [ -n "$REGISTRY" ] || { echo "::error::Set the repository's variable REGISTRY"; exit 1; }
-          printf 'VERSION=%s\nIMAGE=%s\n' "$version" "$REGISTRY/${GITHUB_REPOSITORY,,}" >>"$GITHUB_ENV"
+        run: .ci/tag >>"$GITHUB_ENV"
       - name: Build the files
         run: make release
-      - name: Build the images
-        run: |
-          docker build -f deploy/docker/Dockerfile --build-arg COMMIT="$GITHUB_SHA" -t "$IMAGE:$VERSION" .
-          docker build -f deploy/docker/Dockerfile --build-arg COMMIT="$GITHUB_SHA" --target etcd -t "$IMAGE-etcd:$VERSION" .
-          docker build -f deploy/docker/operator.Dockerfile -t "$IMAGE-operator:$VERSION" .
       - name: Publish the images and the chart
         run: |
           docker login "$REGISTRY" --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
           helm registry login "$REGISTRY" --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
-          for image in "$IMAGE" "$IMAGE-etcd" "$IMAGE-operator"; do docker push "$image:$VERSION"; done
+          for image in "$IMAGE" "$IMAGE-etcd" "$IMAGE-operator"; do
+            docker buildx imagetools create -t "$image:$VERSION" "$image:$VERSION"-{amd64,arm64}
+          done
           helm push "target/release/raftkv-$VERSION.tgz" "oci://$IMAGE/charts"
       - name: Publish the files
         working-directory: target/release
@@ -84,3 +131,31 @@ jobs:
           sha256sum raftkv* >SHA256SUMS
           gh release create "$GITHUB_REF_NAME" --verify-tag --title "RaftKV $VERSION" \
             --notes "See docs/changelog.md and docs/upgrades.md. The image is $IMAGE:$VERSION." raftkv* SHA256SUMS
+
+  # A deployment replaces the whole site, so it takes the libraries of all releases.
+  maven-repository:
+    needs: publish
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    concurrency: pages
+    environment: github-pages
+    permissions:
+      contents: read
+      pages: write
+      id-token: write
+    env:
+      GH_TOKEN: ${{ github.token }}
+      GH_REPO: ${{ github.repository }}
+    steps:
+      - name: Collect the libraries
+        run: |
+          mkdir _site
+          gh api --paginate "repos/$GH_REPO/releases" \
+            --jq '.[] | select((.draft | not) and any(.assets[]; .name | endswith("-maven.tar.gz"))) | .tag_name' |
+            while read -r tag; do
+              gh release download "$tag" --pattern '*-maven.tar.gz' --output - | tar -xz -C _site
+            done
+          test -d "_site/maven/io/raftkv/raftkv-client/${GITHUB_REF_NAME#v}"
+      - uses: actions/upload-pages-artifact@v3
+        with: {path: _site}
+      - uses: actions/deploy-pages@v4
