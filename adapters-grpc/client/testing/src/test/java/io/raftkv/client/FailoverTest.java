@@ -142,7 +142,7 @@ final class FailoverTest {
 
   /** Returns "Connection refused" in the system's language, which the client leaves as it is. */
   private static String refusalOf(int port) {
-    InetSocketAddress address = new InetSocketAddress("127.0.0.1", port);
+    InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     ConnectException refusal =
         assertThrows(ConnectException.class, () -> SocketChannel.open(address).close());
     return String.valueOf(refusal.getMessage()).replaceFirst(" \\(.*", "");

@@ -16,12 +16,15 @@ import java.util.concurrent.Executor;
  * Keeps the waiting messages of one connection from holding up its other streams. HAProxy stops
  * reading a client's whole connection while one stream has no window. A message that has its turn
  * would then never arrive, nor would a renewal. Once a {@link StallProbe} has shown such a peer,
- * waiting messages arrive into the node's {@link ProxyBuffers}. Those without room are refused if
- * the stall lasts. For one event loop.
+ * waiting messages arrive into the node's {@link ProxyBuffers}. Those without room are refused
+ * after half a second. For one event loop.
  */
 final class ProxyBuffering {
   /** The time between two looks at a connection that has large messages. */
   static final Duration TICK = Duration.ofMillis(50);
+
+  /** The ticks for which messages without room may hold up a proxy's connection. */
+  private static final int HELD_TICKS_MAX = 10;
 
   private final ByteBudget budget;
   private final ProxyBuffers buffers;
@@ -34,8 +37,11 @@ final class ProxyBuffering {
   private boolean isProxy;
   private boolean isTickDue;
 
-  /** Whether a stall has lasted in this burst. Each further one would hold up renewals again. */
-  private boolean isRefusing;
+  /** Whether the connection has had two large messages at once. Those of nginx never have. */
+  private boolean isShared;
+
+  /** The ticks with such a message in this burst. Each further wait would delay renewals again. */
+  private int heldTicks;
 
   /** The large message of a stream. */
   interface Message {
@@ -44,6 +50,9 @@ final class ProxyBuffering {
 
     /** Returns whether flow control lets the peer send now. */
     boolean hasWindow();
+
+    /** Returns whether the peer may have bytes of the stream that flow control holds back. */
+    boolean isHeldBack();
 
     /** Lets the rest of the message arrive, and keeps it until its turn. */
     void buffer();
@@ -69,19 +78,26 @@ final class ProxyBuffering {
     return bufferedBytes;
   }
 
-  /** Notes that the message has no window until its turn. */
+  /** Returns whether the peer has shown itself to be a proxy. */
+  boolean isProxy() {
+    return isProxy;
+  }
+
+  /**
+   * Notes that the stream has no window until the message's turn. A compressed message may be
+   * complete. It then holds back the next one, which gRPC would not count, and so gets no buffer.
+   */
   void awaitsTurn(Message message) {
     arriving.remove(message);
-    if (message.unsentBytes() > 0) {
-      waiting.add(message);
-      if (isProxy) {
-        buffer(message);
-      }
-      if (isRefusing && waiting.contains(message)) {
-        message.refuse();
-      }
-      tickLater();
+    waiting.add(message);
+    isShared |= waiting.size() + arriving.size() + buffered.size() > 1;
+    if (isProxy) {
+      buffer(message);
     }
+    if (heldTicks >= HELD_TICKS_MAX && waiting.contains(message) && message.isHeldBack()) {
+      message.refuse();
+    }
+    tickLater();
   }
 
   /** Notes that the message has its turn. */
@@ -113,9 +129,7 @@ final class ProxyBuffering {
 
   private void buffer(Message message) {
     long bytes = message.unsentBytes();
-    if (bytes == 0) {
-      waiting.remove(message);
-    } else if (buffers.take(bytes, bufferedBytes)) {
+    if (bytes > 0 && buffers.take(bytes, bufferedBytes)) {
       waiting.remove(message);
       arriving.add(message);
       buffered.put(message, bytes);
@@ -145,9 +159,15 @@ final class ProxyBuffering {
     if (isProxy || buffers.hasStall()) {
       List.copyOf(waiting).forEach(this::buffer);
     }
-    isRefusing = probe.isLasting() || (isRefusing && !(waiting.isEmpty() && arriving.isEmpty()));
-    if (isRefusing) {
-      List.copyOf(waiting).forEach(Message::refuse);
+    List<Message> held =
+        isProxy && isShared ? waiting.stream().filter(Message::isHeldBack).toList() : List.of();
+    if (waiting.isEmpty() && arriving.isEmpty()) {
+      heldTicks = 0;
+    } else if (!held.isEmpty() && heldTicks < HELD_TICKS_MAX) {
+      heldTicks++;
+    }
+    if (heldTicks >= HELD_TICKS_MAX) {
+      held.forEach(Message::refuse);
     }
     tickLater();
   }

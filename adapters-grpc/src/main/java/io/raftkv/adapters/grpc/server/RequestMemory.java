@@ -192,7 +192,7 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
       long bytes = window == null ? 0 : window.bytesIfLarge(number);
       // A call with one message fails at the end of a second.
       if (window != null && bytes > 0 && large == null && !isRefused && !isClosed) {
-        awaitTurn(new LargeMessage(window, number, bytes, false), false);
+        awaitTurn(new LargeMessage(window, bytes, false), false);
       }
     }
 
@@ -200,7 +200,7 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
       large = message;
       Deadline end = deadline;
       long nanosLeft = end == null ? Long.MAX_VALUE : end.timeRemaining(TimeUnit.NANOSECONDS);
-      message.stream.close(message.number, message::cannotWait);
+      message.closing = message.stream.close(message::cannotWait);
       message.stream.turns().add(message, message.bytes, nanosLeft, hasHadTurn);
       count();
     }
@@ -362,7 +362,7 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
         synchronized (Request.this) {
           if (large == null && !isRefused && !isClosed) {
             long usual = Math.min(bytes * USUAL_RATIO, messageBytesMax);
-            awaitTurn(new LargeMessage(stream, 0, usual, false), false);
+            awaitTurn(new LargeMessage(stream, usual, false), false);
           } else if (large != null && large.turn != null) {
             large.turn.progressed();
           }
@@ -389,7 +389,7 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
           }
           if (stream.isLarge(bytes)) {
             long needed = Math.max(bytes, stream.unaskedBytes());
-            awaitTurn(new LargeMessage(stream, 0, needed, true), hasHadTurn);
+            awaitTurn(new LargeMessage(stream, needed, true), hasHadTurn);
           }
           return large != null || isRefused;
         }
@@ -399,18 +399,17 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
     /** A message that is, or inflates to, more than its window. The request guards its fields. */
     private final class LargeMessage implements ConnectionTurns.Waiter, BodyTurn.Listener {
       private final StreamWindows.Window stream;
-      private final int number;
       private final long earlyBytes;
       private final long bytes;
       private final boolean isUnread; // whether it has arrived, and waits to be inflated
+      private int closing; // of the stream's window
       private @Nullable BodyTurn turn;
       private volatile boolean hasBegun;
       private boolean hasEnded;
 
-      LargeMessage(StreamWindows.Window stream, int number, long bytes, boolean isUnread) {
+      LargeMessage(StreamWindows.Window stream, long bytes, boolean isUnread) {
         this.isUnread = isUnread;
         this.stream = stream;
-        this.number = number;
         this.bytes = bytes + Fairness.CALL_BYTES;
         earlyBytes = stream.unaskedBytes();
       }
@@ -484,7 +483,7 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
         }
         stream.later(
             () -> {
-              stream.reset(number);
+              stream.reset(closing);
               stream.turns().remove(this, bytes, hasArrived);
             });
       }

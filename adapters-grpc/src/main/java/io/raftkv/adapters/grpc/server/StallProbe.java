@@ -10,9 +10,6 @@ final class StallProbe {
   /** The pings in a row without data that show a stall. */
   private static final int STALL_PINGS = 2;
 
-  /** The same for a stall that will not end by itself. */
-  private static final int LASTING_PINGS = 10;
-
   private final Runnable ping;
   private boolean hasData;
   private boolean isAnswerDue;
@@ -54,9 +51,5 @@ final class StallProbe {
 
   boolean isStalled() {
     return answers >= STALL_PINGS;
-  }
-
-  boolean isLasting() {
-    return answers >= LASTING_PINGS;
   }
 }

@@ -161,6 +161,9 @@ final class StreamWindows extends Http2FrameListenerDecorator {
     if (window == null) {
       return super.onDataRead(context, id, data, padding, isLast);
     }
+    if (window.isAbandoned()) {
+      return data.readableBytes() + padding;
+    }
     buffering.progressed(window);
     // gRPC consumes the other bytes once it has read them.
     return window.keep(data, isLast) ? padding : window.pass(context, data, padding, isLast);
@@ -212,7 +215,8 @@ final class StreamWindows extends Http2FrameListenerDecorator {
     private int prefixBytes;
     private long prefix;
     private boolean isClosed;
-    private int closedAt; // the number of the message for which the window was closed
+    private int closings;
+    private boolean wasWhole; // whether the message for which it was closed had arrived by then
     private @Nullable FirstMessage first; // until it has arrived
     private long lastBytes; // the last four of that message, in little-endian order
     private Runnable refusal = () -> {}; // of the message for which the window was closed
@@ -260,7 +264,7 @@ final class StreamWindows extends Http2FrameListenerDecorator {
       }
       ChannelHandlerContext context = channel.pipeline().context(http2);
       try {
-        if (context != null && stream.state() != Http2Stream.State.CLOSED) {
+        if (context != null && stream.state() != Http2Stream.State.CLOSED && !isAbandoned()) {
           var _ = pass(context, data, 0, isLastKept);
         }
       } catch (Http2Exception e) {
@@ -274,7 +278,7 @@ final class StreamWindows extends Http2FrameListenerDecorator {
 
     @Override
     public long unsentBytes() {
-      return missingBytes - (kept == null ? 0 : kept.readableBytes());
+      return isClosed && wasWhole ? 0 : missingBytes - (kept == null ? 0 : kept.readableBytes());
     }
 
     @Override
@@ -285,8 +289,23 @@ final class StreamWindows extends Http2FrameListenerDecorator {
     }
 
     @Override
+    public boolean isHeldBack() {
+      return stream.state() == Http2Stream.State.OPEN
+          && (unsentBytes() > 0 || flow.windowSize(stream) <= 0);
+    }
+
+    /** Returns whether the call has ended in the middle of a message. Nobody reads the rest. */
+    private boolean isAbandoned() {
+      return stream.state() == Http2Stream.State.HALF_CLOSED_LOCAL && missingBytes > 0;
+    }
+
+    @Override
     public void buffer() {
       isBuffering = true;
+      letRestArrive();
+    }
+
+    private void letRestArrive() {
       // A smaller initial window, announced later, takes its difference from this one.
       resize(stream, (int) missingBytes + 2 * Http2CodecUtil.DEFAULT_WINDOW_SIZE);
       resize(stream, 0);
@@ -379,13 +398,15 @@ final class StreamWindows extends Http2FrameListenerDecorator {
      * Lets the client send no more of this message than it may already.
      *
      * @param refusal ends the call if the message cannot wait
+     * @return the number of this closing, for {@link #reset}
      */
-    void close(int number, Runnable refusal) {
+    int close(Runnable refusal) {
       this.refusal = refusal;
+      wasWhole = missingBytes == 0;
       isClosed = true;
-      closedAt = number;
       resize(stream, 0);
       buffering.awaitsTurn(this);
+      return ++closings;
     }
 
     /** Lets the client send the rest of its message. Later ones have the usual window again. */
@@ -405,16 +426,20 @@ final class StreamWindows extends Http2FrameListenerDecorator {
       channel.flush();
     }
 
-    /** Gives a stream the usual window again, if this message has arrived while it was closed. */
-    void reset(int number) {
-      if (number == closedAt) {
+    /** Ends what this closing has begun, unless the window has been closed again since. */
+    void reset(int closing) {
+      if (closing == closings) {
         buffering.remove(this);
-        passKept();
+        passKept(); // it may close the window for the next message
       }
-      if (stream.state() == Http2Stream.State.OPEN && isClosed && number == closedAt) {
-        isClosed = false;
-        resize(stream, flow.initialWindowSize());
-        channel.flush();
+      if (closing == closings && isClosed) {
+        if (stream.state() == Http2Stream.State.OPEN) {
+          isClosed = false;
+          resize(stream, flow.initialWindowSize());
+          channel.flush();
+        } else if (buffering.isProxy() && isAbandoned()) {
+          letRestArrive(); // HAProxy would hold up its connection until the stream is reset
+        }
       }
     }
 

@@ -3,7 +3,9 @@ package io.raftkv.adapters.grpc.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.application.budget.BodyTurn;
 import io.raftkv.application.budget.ByteBudget;
+import io.raftkv.application.fairness.ClientId;
 import io.raftkv.testkit.time.RealTime;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -11,7 +13,7 @@ import java.util.List;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
-/** When waiting messages are buffered, and when they are refused. */
+/** The rules by which waiting messages are buffered or refused. */
 final class ProxyBufferingTest {
   private static final long BYTES = 1_000;
 
@@ -25,6 +27,7 @@ final class ProxyBufferingTest {
 
   private final class Message implements ProxyBuffering.Message {
     private final String name;
+    private long unsent = BYTES;
 
     Message(String name) {
       this.name = name;
@@ -32,11 +35,16 @@ final class ProxyBufferingTest {
 
     @Override
     public long unsentBytes() {
-      return BYTES;
+      return unsent;
     }
 
     @Override
     public boolean hasWindow() {
+      return true;
+    }
+
+    @Override
+    public boolean isHeldBack() {
       return true;
     }
 
@@ -103,7 +111,7 @@ final class ProxyBufferingTest {
     List<Message> waiting = begin("a", "b", "c");
     tick(3, probe::noteAnswer);
     assertEquals(List.of("buffer a", "buffer b"), events);
-    tick(7, probe::noteAnswer);
+    tick(8, probe::noteAnswer);
     assertEquals(2, events.size());
     tick(1, probe::noteAnswer);
     assertEquals("refuse c", events.getLast());
@@ -117,6 +125,46 @@ final class ProxyBufferingTest {
     buffering.awaitsTurn(new Message("d"));
     assertEquals("buffer d", events.getLast(), "a known proxy waits for no tick");
     assertEquals(2 * BYTES, budget.proxyBuffers().taken());
+  }
+
+  @Test
+  void aCompleteMessageIsRefusedIfItHoldsUpItsConnection() {
+    Message compressed = new Message("compressed");
+    compressed.unsent = 0;
+    buffering.hasTurn(first);
+    buffering.awaitsTurn(compressed);
+    tick(12, probe::noteAnswer);
+    assertEquals(List.of("refuse compressed"), events);
+  }
+
+  @Test
+  void aProxyWithOneStreamOnAConnectionGetsNoRefusal() {
+    assertTrue(budget.proxyBuffers().take(2 * BYTES, 0));
+    buffering.hasTurn(first);
+    var turns = List.of(awaitTurn(), awaitTurn()); // the second one waits
+    tick(3, probe::noteAnswer);
+    assertTrue(buffering.isProxy());
+    buffering.remove(first);
+    buffering.awaitsTurn(new Message("next"));
+    tick(50, probe::noteAnswer);
+    assertEquals(List.of(), events);
+    turns.forEach(BodyTurn::end);
+  }
+
+  private BodyTurn awaitTurn() {
+    return budget.awaitTurn(
+        ClientId.INTERNAL,
+        BYTES / 2,
+        new BodyTurn.Listener() {
+          @Override
+          public void begun() {}
+
+          @Override
+          public void refused() {}
+
+          @Override
+          public void stalled() {}
+        });
   }
 
   @Test
