@@ -111,7 +111,7 @@ final class WatchLoop {
     if (watch.state() == Subscription.State.ENDED) { // cancelled meanwhile
       return;
     }
-    if (!limit.tryAdd(watch.client)) {
+    if (!limit.tryAdd(watch.client, watch.query.range())) {
       end(watch, new WatchSignal.Refused(Refusal.OVERLOADED));
       return;
     }
@@ -520,7 +520,7 @@ final class WatchLoop {
     }
     watch.state(Subscription.State.ENDED);
     if (all.remove(watch)) {
-      limit.remove(watch.client);
+      limit.remove(watch.client, watch.query.range());
     }
     count = all.size();
     return true;

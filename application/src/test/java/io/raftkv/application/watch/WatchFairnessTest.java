@@ -1,9 +1,11 @@
 package io.raftkv.application.watch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.fairness.ClientId;
+import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.StateMachine;
@@ -63,12 +65,27 @@ final class WatchFairnessTest extends WatchLoopTestCase {
     assertEquals(10, fill(limit, _ -> new ClientId("quiet", 0)));
     assertEquals(40, fill(limit, i -> new ClientId(i, 0)));
     for (int i = 0; i < 101; i++) {
-      limit.remove(GREEDY);
+      limit.remove(GREEDY, KeyRange.ALL);
     }
     assertEquals(1, fill(limit, _ -> GREEDY));
   }
 
+  @Test
+  void aWatchWithLongKeysCountsByItsBytes() {
+    WatchLimit limit = new WatchLimit(1_000);
+    KeyRange range = KeyRange.prefix(new byte[50_000]);
+    assertTrue(limit.tryAdd(GREEDY, range));
+    assertTrue(limit.tryAdd(GREEDY, range));
+    assertFalse(limit.tryAdd(GREEDY, range));
+    limit.remove(GREEDY, range);
+    limit.remove(GREEDY, range);
+    assertEquals(1_000, fill(limit, _ -> GREEDY));
+  }
+
   private static long fill(WatchLimit limit, IntFunction<ClientId> clients) {
-    return IntStream.range(0, 2_000).mapToObj(clients).filter(limit::tryAdd).count();
+    return IntStream.range(0, 2_000)
+        .mapToObj(clients)
+        .filter(client -> limit.tryAdd(client, KeyRange.ALL))
+        .count();
   }
 }
