@@ -66,7 +66,7 @@ cp -r $chart "$out/raftkv"
 pack "$out/raftkv" "raftkv-$(sed -n 's/^version: //p' $chart/Chart.yaml).tgz"
 rm -r "$out/raftkv"
 pack "deploy/operator/target/dist/raftkv-operator-$version" "raftkv-operator-$version.tar.gz"
-rm -f "bootstrap/target/dist/$name"/lib/*.aot # they would fit only this machine's build of Java
+rm -f "bootstrap/target/dist/$name"/libexec/*.aot # they would fit only this machine's build of Java
 pack "bootstrap/target/dist/$name" "$name.tar.gz"
 
 if [ -n "$packages" ]; then

@@ -40,7 +40,7 @@ case ${KEYS:-}${FIRST:-}${SECOND:-}${ROUNDS:-} in *[!0-9]*) fail "KEYS, FIRST, S
 case ${VARIANT:-a=} in [!=]*=*) ;; *) fail "VARIANT is NAME=value, such as KVSTORE_OPTS=-Xmx1g" ;; esac
 [ -d "$dist/bin" ] || fail "there is no distribution in $dist: run make dist first"
 [ -d "$lib" ] || fail "the benchmarks are not built: run make dist first"
-[ ! -f "$dist/lib/raftkv.aot" ] || KVSTORE_OPTS=-XX:AOTMode=on "$dist/bin/kvstore" --version >/dev/null 2>&1 ||
+[ ! -f "$dist/libexec/raftkv.aot" ] || KVSTORE_OPTS=-XX:AOTMode=on "$dist/bin/kvstore" --version >/dev/null 2>&1 ||
   echo "run.sh: the servers cannot use the AOT cache of $dist; it needs the same JVM, and a copy needs cp -a" >&2
 programs=
 for name in $sections; do

@@ -33,7 +33,7 @@ rm -rf "$out"
 folder=$out/$name-linux-$rpm
 mkdir -p "$out"
 cp -rp "$dist" "$folder"
-rm -f "$folder"/lib/*.aot
+rm -f "$folder"/libexec/*.aot
 "$jdk/bin/java" "$here/TrimJars.java" "$folder/lib" &
 "$here/link-java.sh" "$jdk" "$folder/java"
 wait $!

@@ -51,7 +51,9 @@ final class CacheableJars {
 
   private static void convert(Path jar) throws IOException {
     FileTime time = Files.getLastModifiedTime(jar);
-    Path newer = Files.createTempFile(jar.toAbsolutePath().getParent(), "newer", null);
+    Path newer =
+        Files.createTempFile(
+            jar.toAbsolutePath().getParent().resolveSibling("libexec"), "jar", null);
     try (JarFile in = new JarFile(jar.toFile(), false);
         JarOutputStream out = new JarOutputStream(Files.newOutputStream(newer))) {
       if (in.getEntry(NOTICE) != null) {

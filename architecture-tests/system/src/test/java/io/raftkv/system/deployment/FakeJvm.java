@@ -58,6 +58,7 @@ final class FakeJvm {
   static void install(Path distribution) throws IOException {
     Files.createDirectories(distribution.resolve("bin"));
     Files.createDirectories(distribution.resolve("lib"));
+    Files.createDirectories(distribution.resolve("libexec"));
     try (Stream<Path> scripts = Files.list(SCRIPTS)) {
       for (Path script : scripts.toList()) {
         writeProgram(
@@ -66,7 +67,7 @@ final class FakeJvm {
       }
     }
     for (String cache : List.of("raftkv.aot", "kvcli.aot", "kvcli-grpc.aot")) {
-      Files.writeString(distribution.resolve("lib").resolve(cache), cache);
+      Files.writeString(distribution.resolve("libexec").resolve(cache), cache);
     }
   }
 

@@ -17,10 +17,10 @@ import java.util.stream.Stream;
  * without a cache start as well. {@link ServerProcess#run(Path, List)} starts the jar alone.
  */
 public final class Distribution {
+  private static final String CACHE = "libexec/raftkv.aot";
+
   /** The distribution's folder. */
   public static final Path FOLDER = find();
-
-  private static final Path LIB = FOLDER.resolve("lib");
 
   /** The JVM and its flags. An AOT cache needs the object headers of its recording. */
   private static final List<String> JAVA =
@@ -56,8 +56,8 @@ public final class Distribution {
     command.add(
         "--enable-native-access=aircompressor.v3,org.apache.ratis,io.grpc.netty.shaded,io.raftkv.bootstrap,io.raftkv.errno");
     command.addAll(List.of(jvm));
-    if (Files.exists(lib.resolve("raftkv.aot"))) {
-      command.add("-XX:AOTCache=" + lib.resolve("raftkv.aot"));
+    if (Files.exists(folder.resolve(CACHE))) {
+      command.add("-XX:AOTCache=" + folder.resolve(CACHE));
     }
     String modules =
         Files.isDirectory(Path.of("/proc/self/fd")) ? "/proc/self/fd/7" : lib.toString();
@@ -70,8 +70,8 @@ public final class Distribution {
     List<String> flags = new ArrayList<>(JAVA.subList(1, JAVA.size()));
     flags.add(
         "--enable-native-access=aircompressor.v3,org.apache.ratis,io.grpc.netty.shaded,io.raftkv.bootstrap,io.raftkv.errno");
-    if (Files.exists(LIB.resolve("raftkv.aot"))) {
-      flags.add("-XX:AOTCache=" + LIB.resolve("raftkv.aot"));
+    if (Files.exists(FOLDER.resolve(CACHE))) {
+      flags.add("-XX:AOTCache=" + FOLDER.resolve(CACHE));
     }
     return String.join(" ", flags);
   }

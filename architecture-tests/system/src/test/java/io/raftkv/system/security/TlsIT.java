@@ -86,7 +86,7 @@ final class TlsIT {
   /** Checks the AOT cache too, since a server loads all of its classes. */
   @Test
   void tlsLoadsNoUnusedSecurityProvider() throws Exception {
-    assumeTrue(Files.exists(Distribution.FOLDER.resolve("lib/raftkv.aot")), "needs the cache");
+    assumeTrue(Files.exists(Distribution.FOLDER.resolve("libexec/raftkv.aot")), "needs the cache");
     assumeTrue(Files.notExists(Path.of("/etc/krb5.conf")), "Kerberos keeps all providers");
     var logged = Map.of("_JAVA_OPTIONS", "-Xlog:class+load:file=" + file("classes"));
     try (ServerProcess server =

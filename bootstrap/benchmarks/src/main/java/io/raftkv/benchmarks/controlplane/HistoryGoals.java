@@ -218,9 +218,8 @@ public final class HistoryGoals {
   public static String cpu(Effort effort) throws IOException, InterruptedException {
     Path own = RaftServers.distribution();
     Path other = Path.of(System.getProperty("raftkv.bench.baseline"));
-    if (Files.exists(own.resolve("lib/raftkv.aot"))
-        != Files.exists(other.resolve("lib/raftkv.aot"))) {
-      throw new IllegalArgumentException("only one of the distributions has lib/raftkv.aot");
+    if (hasCache(own) != hasCache(other)) {
+      throw new IllegalArgumentException("only one of the distributions has an AOT cache");
     }
     Content content = new Content(keys(effort), VALUE_BYTES, "fields");
     try (HistoryStore ours = new HistoryStore("cpu", own, Servers.NODES, content);
@@ -261,5 +260,11 @@ public final class HistoryGoals {
     table.row("… commands per entry", ours.commandsPerEntry(), theirs.commandsPerEntry());
     table.row("… updates", updates[0], updates[1]);
     return table;
+  }
+
+  /** Looks for the server's AOT cache, which releases up to 1.2.0 have in lib. */
+  private static boolean hasCache(Path distribution) {
+    return Files.exists(distribution.resolve("libexec/raftkv.aot"))
+        || Files.exists(distribution.resolve("lib/raftkv.aot"));
   }
 }

@@ -18,7 +18,7 @@ final class AotCacheCheck implements Check {
 
   @Override
   public List<Finding> check() {
-    Path cache = home.resolve("lib/raftkv.aot");
+    Path cache = home.resolve("libexec/raftkv.aot");
     if (!Files.isReadable(cache)) {
       return slowStart(cache + " is missing, or cannot be read");
     }

@@ -19,12 +19,12 @@ final class AotCacheCheckTest {
   @Test
   void trainingIsAdvisedUntilTheJvmTakesTheCache() throws IOException {
     Path server = Files.createDirectory(home.resolve("bin")).resolve("kvstore");
-    Path cache = Files.createDirectory(home.resolve("lib")).resolve("raftkv.aot");
+    Path cache = Files.createDirectory(home.resolve("libexec")).resolve("raftkv.aot");
     Files.writeString(
         server,
         """
         #!/bin/sh
-        [ "$KVSTORE_OPTS" != -XX:AOTMode=on ] || grep -q fit "${0%/*}/../lib/raftkv.aot"
+        [ "$KVSTORE_OPTS" != -XX:AOTMode=on ] || grep -q fit "${0%/*}/../libexec/raftkv.aot"
         """);
     assertTrue(server.toFile().setExecutable(true));
     assertTrue(check().text().contains("raftkv.aot is missing"), check()::toString);
