@@ -40,7 +40,7 @@ final class ProxyBuffering {
   /** Whether the connection has had two large messages at once. Those of nginx never have. */
   private boolean isShared;
 
-  /** The ticks with such a message in this burst. Each further wait would delay renewals again. */
+  /** The ticks of this burst in which a message had no room. Then none waits any more. */
   private int heldTicks;
 
   /** The large message of a stream. */

@@ -221,8 +221,7 @@ final class StreamWindows extends Http2FrameListenerDecorator {
     private long lastBytes; // the last four of that message, in little-endian order
     private Runnable refusal = () -> {}; // of the message for which the window was closed
 
-    // The frames that gRPC does not get before the message's turn. The fields above do not know
-    // them.
+    // The frames that wait for the message's turn. The fields above do not count them yet.
     private boolean isBuffering;
     private @Nullable ByteBuf kept;
     private boolean isLastKept;

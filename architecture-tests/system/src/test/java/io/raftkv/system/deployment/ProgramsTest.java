@@ -3,8 +3,10 @@ package io.raftkv.system.deployment;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -52,6 +54,9 @@ final class ProgramsTest {
         "100%41", "`id`", "back\\slash", "~", "#a", "!a", "<a>", "a=b", "-e", "--", "cl\u00e9"
       })
   void programsStartFromAnyFolder(String name) throws Exception {
+    assumeTrue(
+        Charset.forName(System.getProperty("native.encoding")).newEncoder().canEncode(name),
+        "in this locale, the test's own JVM cannot create the folder");
     Path distribution = folder.resolve(name);
     FakeJvm.install(distribution);
     for (String program : PROGRAMS) {
