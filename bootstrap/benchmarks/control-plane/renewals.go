@@ -4,11 +4,13 @@ package main
 
 import (
 	"flag"
+	"strings"
 	"sync/atomic"
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/metadata"
 )
 
 var (
@@ -20,9 +22,12 @@ var (
 
 // keepLease grants a lease, and then renews it on one stream for as long as the process runs.
 func keepLease(conn *grpc.ClientConn) {
-	leases := pb.NewLeaseClient(conn)
-	lease := must(leases.LeaseGrant(ctx, &pb.LeaseGrantRequest{TTL: 5}))
-	stream := must(leases.LeaseKeepAlive(ctx))
+	leases, asOwner := pb.NewLeaseClient(conn), ctx
+	if strings.HasSuffix(*greed, "logins") {
+		asOwner = metadata.AppendToOutgoingContext(ctx, "token", must(pb.NewAuthClient(conn).Authenticate(ctx, root)).Token)
+	}
+	lease := must(leases.LeaseGrant(asOwner, &pb.LeaseGrantRequest{TTL: 5}))
+	stream := must(leases.LeaseKeepAlive(asOwner))
 	go func() {
 		for renew(stream, lease.ID) {
 			time.Sleep(100 * time.Millisecond)
