@@ -137,6 +137,7 @@ final class RecentChangesTest extends ShardsTestCase {
   void theReachIsKnownBeforeItsFirstPeriodicMeasurement() {
     write(new ArrayList<>());
     long first = all(list(99, 1)).getLast().position().millis();
+    var _ = state(0); // the writes went through the other node
     assertEquals(new HistoryReach(first, 0), ShardedStatistics.awaitHistoryReach(groups).join());
   }
 
