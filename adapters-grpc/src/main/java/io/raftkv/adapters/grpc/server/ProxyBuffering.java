@@ -149,9 +149,10 @@ final class ProxyBuffering {
   private void tick() {
     isTickDue = false;
     arriving.removeIf(message -> message.unsentBytes() == 0);
+    // A ping also wakes HAProxy 2.6, which can stop sending although all its streams have windows.
     probe.tick(
         arriving.stream().anyMatch(Message::hasWindow)
-            && (!waiting.isEmpty() || budget.hasWaiters()));
+            && (isProxy || !waiting.isEmpty() || budget.hasWaiters()));
     if (probe.isStalled()) {
       isProxy = true;
       buffers.noteStall();

@@ -35,7 +35,7 @@ final class StallProbe {
   /**
    * Sends a ping if the peer has been silent since the last tick.
    *
-   * @param isExpecting whether the peer may send a message for which others wait
+   * @param isExpecting whether the peer may send a message whose delay matters
    */
   void tick(boolean isExpecting) {
     if (!isExpecting) {

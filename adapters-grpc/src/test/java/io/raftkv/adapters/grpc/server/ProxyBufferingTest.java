@@ -128,6 +128,14 @@ final class ProxyBufferingTest {
   }
 
   @Test
+  void aSilentProxyIsAskedEvenIfAllMessagesAreBuffered() {
+    begin("a");
+    tick(10, probe::noteAnswer);
+    assertEquals(List.of("buffer a"), events);
+    assertEquals(9, pings);
+  }
+
+  @Test
   void aCompleteMessageIsRefusedIfItHoldsUpItsConnection() {
     Message compressed = new Message("compressed");
     compressed.unsent = 0;
