@@ -96,8 +96,9 @@ final class DamagedReplicasIT {
     long shard = new ShardAdmin(node).split("s");
     assertEquals(201, node.client().put("shard", "value").status());
     node.stop();
-    Files.move(data(node, shard), folder.resolve("data"));
-    Files.move(log(node, shard), folder.resolve("log"));
+    Path away = cluster.folder(); // the temporary folder may be on another file system
+    Files.move(data(node, shard), away.resolve("data"));
+    Files.move(log(node, shard), away.resolve("log"));
     var _ = keys("2", "1");
     node.restart();
     cluster.awaitReady(List.of(node));
@@ -105,8 +106,8 @@ final class DamagedReplicasIT {
 
     ClusterNode.delete(data(node, shard));
     ClusterNode.delete(log(node, shard));
-    RaftFiles.copy(folder.resolve("data"), data(node, shard));
-    RaftFiles.copy(folder.resolve("log"), log(node, shard));
+    RaftFiles.copy(away.resolve("data"), data(node, shard));
+    RaftFiles.copy(away.resolve("log"), log(node, shard));
     node.restart();
     cluster.awaitReady(List.of(node));
     assertEquals("value", node.client().read("shard").body());
