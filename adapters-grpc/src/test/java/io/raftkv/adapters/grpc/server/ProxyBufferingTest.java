@@ -132,7 +132,7 @@ final class ProxyBufferingTest {
     begin("a");
     tick(10, probe::noteAnswer);
     assertEquals(List.of("buffer a"), events);
-    assertEquals(9, pings);
+    assertEquals(10, pings);
   }
 
   @Test

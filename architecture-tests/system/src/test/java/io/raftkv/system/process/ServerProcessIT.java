@@ -230,7 +230,8 @@ final class ServerProcessIT {
   }
 
   private static Optional<Path> oldJava() throws IOException {
-    Path parent = ServerProcess.javaHome().getParent();
+    Path system = Path.of("/usr/lib/jvm"); // this JDK may lie elsewhere, as in the workflow
+    Path parent = Files.isDirectory(system) ? system : ServerProcess.javaHome().getParent();
     try (Stream<Path> homes = Files.list(parent)) {
       return homes
           .filter(home -> home.getFileName().toString().matches(".*\\b(8|11|17|21)\\b.*"))
