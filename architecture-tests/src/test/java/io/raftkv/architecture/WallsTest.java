@@ -366,6 +366,7 @@ final class WallsTest {
             "io.raftkv.adapters.raft.group.RaftThreads",
             "io.raftkv.adapters.raft.replica.ServerShutdown",
             "io.raftkv.adapters.raft.link.PeerThreads",
+            "io.raftkv.bootstrap.ServiceStatus", // ends with the conversion
             "io.raftkv.bootstrap.node.TaskThreads",
             "io.raftkv.bootstrap.node.GroupFactory",
             "io.raftkv.bootstrap.time.SystemScheduler", // end when idle

@@ -154,7 +154,9 @@ public final class Main {
       EtcdStart folder =
           new EtcdStart(
               configuration, flags, PeerOptions::swap, LogManager.getLogger(Main.class)::warn);
-      String unprepared = folder.prepare(asEtcd);
+      String unprepared =
+          ServiceStatus.extendingStart(
+              System.getenv("NOTIFY_SOCKET"), () -> folder.prepare(asEtcd));
       if (unprepared != null && ending.compareAndSet(false, true)) {
         exceptionPolicy.cannotStart(unprepared, CANNOT_RUN);
       }

@@ -2,6 +2,9 @@ package io.raftkv.bootstrap;
 
 import io.raftkv.application.api.admin.NodeStatus;
 import java.time.Duration;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -13,12 +16,39 @@ import org.jspecify.annotations.Nullable;
 final class ServiceStatus {
   private static final Logger LOG = LogManager.getLogger(ServiceStatus.class);
 
+  /** The time between two requests for more time. */
+  private static final Duration EXTENSION = Duration.ofSeconds(10);
+
   private final Supplier<NodeStatus> status;
   private final BooleanSupplier hasPeers;
 
   ServiceStatus(Supplier<NodeStatus> status, BooleanSupplier hasPeers) {
     this.status = status;
     this.hasPeers = hasPeers;
+  }
+
+  /**
+   * Runs a step that may take longer than systemd gives a start, such as a conversion.
+   *
+   * @param socket systemd's socket; null if it expects no message
+   */
+  static @Nullable String extendingStart(@Nullable String socket, Supplier<@Nullable String> step) {
+    if (socket == null) {
+      return step.get();
+    }
+    String message = "EXTEND_TIMEOUT_USEC=" + EXTENSION.multipliedBy(10).toNanos() / 1_000;
+    try (ScheduledExecutorService timer =
+        Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().factory())) {
+      var _ =
+          timer.scheduleWithFixedDelay(
+              () -> {
+                var _ = SystemdSocket.send(socket, message);
+              },
+              EXTENSION.toSeconds(),
+              EXTENSION.toSeconds(),
+              TimeUnit.SECONDS);
+      return step.get();
+    }
   }
 
   /**

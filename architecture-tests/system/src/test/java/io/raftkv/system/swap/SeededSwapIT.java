@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.system.harness.Await;
 import io.raftkv.system.harness.Distribution;
 import io.raftkv.system.harness.Shell;
+import io.raftkv.system.harness.ToolRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,6 +75,7 @@ final class SeededSwapIT {
       try {
         life.story.add(Shell.expect(etcd.toString(), "--version").lines().findFirst().orElse(""));
         life.live();
+        check(life);
         life.end();
         swap(life, etcd, random);
       } catch (Exception | AssertionError e) {
@@ -84,6 +86,60 @@ final class SeededSwapIT {
     }
     Shell.expect("rm", "-r", own.toString());
     return failure;
+  }
+
+  /**
+   * Asks {@code raftkv check-etcd}, which must say yes to every cluster that the swap then serves.
+   */
+  private static void check(EtcdLife life) {
+    SwappedMember at = life.voters().getFirst();
+    List<String> command = new ArrayList<>(List.of("check-etcd", "--endpoints=" + at.clientUrl));
+    if (life.workload.hasAuth()) {
+      command.add("--user=root:root");
+    }
+    command.add("--");
+    command.addAll(at.allFlags(at.data()));
+    String verdict =
+        Await.value(
+            SwappedMember.TIMEOUT,
+            "a check that passes", // a member may still be starting
+            () -> {
+              ToolRun run = ToolRun.of(command.toArray(String[]::new));
+              if (run.code() != 0) {
+                throw new IOException(run.out() + run.err());
+              }
+              return run.out();
+            });
+    for (String reader : life.workload.readers()) {
+      assertTrue(verdict.matches("(?s).*no leases any more: [^\\n]*" + reader + ".*"), verdict);
+    }
+  }
+
+  /** Returns what each lasting user may do with some keys. Its requests change none. */
+  private static Map<String, Boolean> rights(EtcdLife life, SwappedMember at) {
+    Map<String, Boolean> rights = new TreeMap<>();
+    for (String user : life.workload.lastingUsers()) {
+      for (String key : List.of("k/0none", "k/7none", "other")) {
+        for (String method : List.of("kv/range", "kv/deleterange")) {
+          String call = user + " " + method + " " + key;
+          rights.put(
+              call, Await.value(SwappedMember.TIMEOUT, call, () -> may(at, user, method, key)));
+        }
+      }
+    }
+    return rights;
+  }
+
+  private static boolean may(SwappedMember at, String user, String method, String key)
+      throws IOException {
+    try {
+      return at.call(user, method, Map.of("key", coded(key))) != null;
+    } catch (SwappedMember.RefusedException e) {
+      if (String.valueOf(e.getMessage()).contains("permission denied")) {
+        return false;
+      }
+      throw e;
+    }
   }
 
   private static void swap(EtcdLife life, Path etcd, Random random) throws IOException {
@@ -157,6 +213,7 @@ final class SeededSwapIT {
       workload.users.forEach(
           user -> Await.value(SwappedMember.TIMEOUT, user + " logs in", () -> at.logIn(user)));
     }
+    contents.put("the rights", rights(life, at));
     if (life.voters().size() == 1) {
       contents.put("the last writes", List.of(range(at, "k", "m", 0), range(at, "w", "x", 0)));
       contents.put("the users", access(at, users));

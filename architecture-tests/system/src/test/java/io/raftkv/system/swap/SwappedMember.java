@@ -57,7 +57,13 @@ final class SwappedMember implements AutoCloseable {
 
   void start(List<String> program, Path dataFolder) throws IOException {
     List<String> command = new ArrayList<>(program);
-    command.addAll(flags);
+    command.addAll(allFlags(dataFolder));
+    tokens.clear();
+    runs.add(ServerProcess.run(command, Map.of()));
+  }
+
+  List<String> allFlags(Path dataFolder) {
+    List<String> command = new ArrayList<>(flags);
     command.addAll(
         List.of(
             "--name=" + name,
@@ -66,8 +72,7 @@ final class SwappedMember implements AutoCloseable {
             "--advertise-client-urls=" + clientUrl,
             "--listen-peer-urls=" + peerUrl,
             "--initial-advertise-peer-urls=" + peerUrl));
-    tokens.clear();
-    runs.add(ServerProcess.run(command, Map.of()));
+    return command;
   }
 
   boolean isRunning() {

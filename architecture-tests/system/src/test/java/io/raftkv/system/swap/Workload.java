@@ -11,6 +11,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /** Random requests of all kinds that change etcd, and what etcd has acknowledged. Thread-safe. */
 final class Workload {
@@ -33,6 +34,9 @@ final class Workload {
   private final AtomicLong numbers = new AtomicLong();
   private volatile boolean hasAuth;
 
+  /** The users who may only read. Only some versions of etcd accept them all. */
+  private final Set<String> readers = ConcurrentHashMap.newKeySet();
+
   void enableAuth(SwappedMember at) {
     if (hasAuth) {
       return;
@@ -46,8 +50,31 @@ final class Workload {
       users.add(name);
     }
     once(at, "auth/role/grant", Map.of("name", "app", "perm", permission));
+    addReader(at, "reader", Map.of("key", coded("k/7"), "range_end", coded("k/8")));
+    addReader(at, "nothing", Map.of("key", "", "range_end", coded("\0")));
     once(at, "auth/enable", Map.of());
     hasAuth = true;
+  }
+
+  private void addReader(SwappedMember at, String name, Map<String, ?> permission) {
+    once(at, "auth/user/add", Map.of("name", name, "password", name));
+    once(at, "auth/role/add", Map.of("name", name));
+    once(at, "auth/user/grant", Map.of("user", name, "role", name));
+    try {
+      var _ = at.call("root", "auth/role/grant", Map.of("name", name, "perm", permission));
+    } catch (IOException _) {
+      // Later versions refuse an empty key. The rights are compared with etcd's in any case.
+    }
+    readers.add(name);
+  }
+
+  Set<String> readers() {
+    return readers;
+  }
+
+  /** Returns the users whose rights no later request changes. */
+  List<String> lastingUsers() {
+    return hasAuth ? Stream.concat(Stream.of("root", "app"), readers.stream()).toList() : List.of();
   }
 
   /** Repeats a call until it has had its effect, which an earlier attempt may have had. */

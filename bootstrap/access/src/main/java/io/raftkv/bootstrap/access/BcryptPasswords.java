@@ -97,12 +97,10 @@ public final class BcryptPasswords implements Passwords, AutoCloseable {
     return submit(
         () -> {
           byte[] bytes = password.getBytes(StandardCharsets.UTF_8);
-          boolean fits = bytes.length <= BYTES_MAX;
-          // A password that is too long matches nothing. It is cut, so that its check takes no
-          // longer.
-          byte[] tried = fits ? bytes : Arrays.copyOf(bytes, BYTES_MAX);
+          // A hash from etcd may be of a longer password, of which Go's bcrypt has read as much.
+          byte[] tried = Arrays.copyOf(bytes, Math.min(bytes.length, BYTES_MAX));
           String against = hash.isEmpty() ? decoyHash() : hash;
-          return check.has(against, tried) && fits && !hash.isEmpty();
+          return check.has(against, tried) && !hash.isEmpty();
         });
   }
 

@@ -70,7 +70,7 @@ final class BcryptPasswordsTest {
     }
   }
 
-  /** bcrypt reads 72 bytes. The 72nd byte counts, and a longer password matches no hash. */
+  /** bcrypt reads 72 bytes. The 72nd byte counts, and later ones do not, as in etcd. */
   @ParameterizedTest
   @ValueSource(strings = {"a", "é"})
   void passwordsMayHaveSeventyTwoBytes(String letter) {
@@ -81,8 +81,8 @@ final class BcryptPasswordsTest {
       assertTrue(passwords.matches(longest, hash).join());
       assertFalse(passwords.matches(longest.substring(1), hash).join());
       assertFalse(passwords.matches(longest.substring(1) + "zz".substring(0, bytes), hash).join());
-      assertFalse(passwords.matches(longest + "x", hash).join());
-      assertFalse(passwords.matches(longest.repeat(1_000), hash).join());
+      assertTrue(passwords.matches(longest + "x", hash).join());
+      assertTrue(passwords.matches(longest.repeat(1_000), hash).join());
     }
   }
 
@@ -138,7 +138,6 @@ final class BcryptPasswordsTest {
     try (BcryptPasswords passwords = new BcryptPasswords(COST, 1, LONG, (hash, password) -> true)) {
       assertTrue(passwords.matches("password", "some hash").join());
       assertFalse(passwords.matches("password", "").join());
-      assertFalse(passwords.matches("x".repeat(73), "some hash").join());
     }
   }
 

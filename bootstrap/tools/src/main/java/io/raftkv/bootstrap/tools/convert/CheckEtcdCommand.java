@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.http.HttpClient;
@@ -132,6 +133,8 @@ public final class CheckEtcdCommand implements Callable<Integer> {
               cas == null ? null : CaTrust.of(cas.certificates()))) {
         ask(etcd, forecast);
       }
+      boolean isLocal = InetAddress.getByName(address.getHost()).isLoopbackAddress();
+      forecast.addPeerPorts(peer -> PeerPort.at(peer, isLocal));
       askV2Api(address, TlsContexts.ofClient(cas, chain, secret), forecast);
     } catch (TlsException e) {
       throw new ToolException(ToolException.USAGE, String.valueOf(e.getMessage()));

@@ -13,8 +13,11 @@ import io.raftkv.protocol.etcd.WalSnapshot;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
+import java.nio.channels.FileChannel.MapMode;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -194,10 +197,14 @@ final class EtcdLog {
       for (long at = 0, size = Files.size(file); at < size; ) {
         byte[] head = Arrays.copyOf(in.readNBytes(Long.BYTES), Long.BYTES);
         long length = Long.reverseBytes(ByteBuffer.wrap(head).getLong()) & LENGTH_MASK;
-        if (length == 0 && hasOnlyZeros(in)) {
-          return;
-        }
         at += Long.BYTES;
+        if (length == 0) {
+          // A crash may have left out the sector with which the last record begins.
+          if (hasOnlyZeros(in) || (file.equals(files.getLast()) && isHoleAtEnd(file, at))) {
+            return;
+          }
+          throw damaged(file);
+        }
         byte[] bytes = in.readNBytes((int) Math.min(length, RECORD_BYTES_MAX));
         if (bytes.length < length || !take(bytes, into)) {
           boolean isTorn = bytes.length < length ? isCutOff(bytes) : hasEmptySector(bytes, at);
@@ -209,6 +216,36 @@ final class EtcdLog {
         }
         at += length + in.readNBytes(Math.floorMod(-length, Long.BYTES)).length;
       }
+    }
+  }
+
+  /** Returns whether the sector is empty from an offset on, and no whole record follows. */
+  private static boolean isHoleAtEnd(Path file, long offset) throws IOException {
+    try (FileChannel channel = FileChannel.open(file);
+        Arena arena = Arena.ofConfined()) {
+      long size = Math.min(channel.size() - offset, Integer.MAX_VALUE);
+      ByteBuffer rest =
+          channel
+              .map(MapMode.READ_ONLY, offset, size, arena)
+              .asByteBuffer()
+              .order(ByteOrder.LITTLE_ENDIAN);
+      int empty = Math.floorMod(-offset, SECTOR_BYTES);
+      for (int at = 0; at + Long.BYTES <= rest.limit(); at += Long.BYTES) {
+        long length = rest.getLong(at) & LENGTH_MASK;
+        if (length != 0 && (at < empty || isRecord(rest, at + Long.BYTES, length))) {
+          return false;
+        }
+      }
+      return true;
+    }
+  }
+
+  private static boolean isRecord(ByteBuffer bytes, int at, long length) {
+    try {
+      return length <= bytes.limit() - at
+          && WalRecord.parseFrom(bytes.slice(at, (int) length)).getType() != 0;
+    } catch (InvalidProtocolBufferException e) {
+      return false;
     }
   }
 

@@ -132,11 +132,8 @@ final class EtcdReplay {
   }
 
   private void write(TxnRequest request, boolean isSingle) throws InexactEntryException {
-    boolean hasPut =
-        Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream())
-            .anyMatch(RequestOp::hasRequestPut);
-    if (hasPut && store.hasAlarm(AlarmType.NOSPACE)) {
-      return;
+    if (hasPut(request)) {
+      requireRoom();
     }
     LoggedTxn txn = translated(request);
     if (!isPermitted(txn)) {
@@ -154,6 +151,21 @@ final class EtcdReplay {
       throw new InexactEntryException("is a transaction that RaftKV refuses: " + invalid);
     }
     run(new Command.OrderedTxn(OrderedTxnValidator.tree(txn.transaction()), Integer.MAX_VALUE));
+  }
+
+  private static boolean hasPut(TxnRequest request) {
+    return Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream())
+        .anyMatch(
+            one -> one.hasRequestPut() || (one.hasRequestTxn() && hasPut(one.getRequestTxn())));
+  }
+
+  /** Refuses to guess: some versions of etcd apply a logged write under the alarm at a restart. */
+  private void requireRoom() throws InexactEntryException {
+    if (store.hasAlarm(AlarmType.NOSPACE)) {
+      throw new InexactEntryException(
+          "adds data under the alarm NOSPACE, so only etcd knows its effect (make room there, and"
+              + " run etcdctl alarm disarm)");
+    }
   }
 
   private static LoggedTxn translated(TxnRequest request) throws InexactEntryException {
@@ -204,10 +216,9 @@ final class EtcdReplay {
     return new InexactEntryException("only some versions of etcd permit to its user");
   }
 
-  private void grant(LeaseGrantRequest request) {
-    if (request.getID() != Command.NO_LEASE
-        && request.getTTL() <= LEASE_SECONDS_MAX
-        && !store.hasAlarm(AlarmType.NOSPACE)) {
+  private void grant(LeaseGrantRequest request) throws InexactEntryException {
+    requireRoom();
+    if (request.getID() != Command.NO_LEASE && request.getTTL() <= LEASE_SECONDS_MAX) {
       Lease lease = store.grant(request.getID(), Math.max(LEASE_SECONDS_MIN, request.getTTL()));
       run(new Command.GrantLease(lease.id(), lease.timeToLiveMillis()));
     }

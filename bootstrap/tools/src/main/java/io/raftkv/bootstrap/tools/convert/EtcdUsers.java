@@ -99,15 +99,20 @@ final class EtcdUsers {
     return role;
   }
 
-  /** Returns the keys of a permission; null if it names only the empty key, which cannot exist. */
+  /**
+   * Returns the keys of a permission; null if its key is empty. In etcd's ranges, the empty key
+   * follows all others, so such a permission matches no key.
+   */
   static @Nullable KeyRange range(ByteString key, ByteString end) {
-    ByteString start = key.isEmpty() ? ZERO : key;
-    Key from = Key.wrap(start.toByteArray());
+    if (key.isEmpty()) {
+      return null;
+    }
+    Key from = Key.wrap(key.toByteArray());
     if (end.isEmpty()) {
-      return key.isEmpty() ? null : KeyRange.of(from);
+      return KeyRange.of(from);
     }
     if (end.equals(ZERO)) {
-      return start.equals(ZERO) ? KeyRange.ALL : new KeyRange(from, true, null, false);
+      return key.equals(ZERO) ? KeyRange.ALL : new KeyRange(from, true, null, false);
     }
     return new KeyRange(from, true, Key.wrap(end.toByteArray()), false);
   }

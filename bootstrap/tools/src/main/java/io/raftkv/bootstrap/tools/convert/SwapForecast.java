@@ -2,6 +2,7 @@ package io.raftkv.bootstrap.tools.convert;
 
 import io.raftkv.bolt.EtcdDatabase;
 import io.raftkv.bootstrap.config.ConfigOutcome;
+import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.etcd.EtcdCommandLine;
 import io.raftkv.bootstrap.tools.text.Quoted;
 import io.raftkv.bootstrap.tools.text.ReportText;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The findings about a running etcd, from which {@link CheckEtcdCommand} prints its verdict. */
@@ -42,7 +44,13 @@ final class SwapForecast {
 
   private final List<String> facts = new ArrayList<>();
   private final List<String> leftBehind = new ArrayList<>();
+  private final List<String> changes = new ArrayList<>();
+  private final List<String> unchecked = new ArrayList<>();
   private final List<String> obstacles = new ArrayList<>();
+  private List<EtcdMember> listed = List.of();
+  private long keyBytes;
+  private long diskBytes;
+  private boolean hasFlags;
 
   /** Checks the version and the members. */
   void addCluster(StatusResponse status, List<Member> members) {
@@ -53,6 +61,7 @@ final class SwapForecast {
                     new EtcdMember(one.getID(), "", one.getPeerURLsList(), one.getIsLearner())
                         .named(one.getName()))
             .toList();
+    listed = all;
     long learners = all.stream().filter(EtcdMember::isLearner).count();
     facts.add(
         "etcd %s with %s and %s"
@@ -88,7 +97,9 @@ final class SwapForecast {
         obstacles.add("the alarm CORRUPT says that the members' data differ");
       }
       if (store.hasAlarm(AlarmType.NOSPACE)) {
-        leftBehind.add("the alarm NOSPACE");
+        obstacles.add(
+            "under the alarm NOSPACE, only etcd knows which of its last writes count; make room,"
+                + " and run etcdctl alarm disarm");
       }
       boolean hasAuth = store.auth().isEnabled();
       if (hasAuth) {
@@ -96,6 +107,7 @@ final class SwapForecast {
       }
       EtcdState state = EtcdState.of(store, hasAuth ? AuthEnabled.WITHOUT_SECRET : null);
       facts.addAll(state.contents());
+      changes.addAll(AccessChanges.of(store.auth()));
       addNeeds(store, Files.size(file));
     } catch (IllegalArgumentException e) {
       obstacles.add(String.valueOf(e.getMessage()));
@@ -129,12 +141,11 @@ final class SwapForecast {
     // Keys may take half of the heap, and should fill two thirds of that. In a conversion the
     // history and the entries take three eighths.
     long heap = heapMib(NODE_BYTES + Math.max(3 * inHeap.sum(), converting.sum() * 8 / 5));
+    keyBytes = onDisk.sum();
+    diskBytes = Math.max(4 * keyBytes, 2 * databaseBytes) + DISK_BYTES_BESIDES;
     facts.add(
         "Each member needs a heap of %s MiB (KVSTORE_OPTS=-Xmx%1$sm), and %s MiB of free disk beside etcd's files"
-            .formatted(
-                heap,
-                Math.ceilDiv(
-                    Math.max(4 * onDisk.sum(), 2 * databaseBytes) + DISK_BYTES_BESIDES, MIB)));
+            .formatted(heap, Math.ceilDiv(diskBytes, MIB)));
     addHistory(store.keys().wholeHistoryBytes(), heap);
   }
 
@@ -158,8 +169,34 @@ final class SwapForecast {
             + " of the v2 API, which RaftKV does not serve");
   }
 
-  /** Checks the flags with which a member runs. */
+  /**
+   * Checks that the members can be called at the peer URLs that etcd lists. etcd itself also works
+   * with a stale one, since a member that calls the others gets its messages on that connection.
+   */
+  void addPeerPorts(Function<String, PeerPort> probe) {
+    for (EtcdMember one : listed.size() > 1 ? listed : List.<EtcdMember>of()) {
+      PeerPort port = one.name().isEmpty() ? PeerPort.OPEN : probe.apply(one.address());
+      String url = "the peer URL of " + one.name() + ", " + one.address();
+      if (port == PeerPort.CLOSED) {
+        obstacles.add(
+            "nothing listens at "
+                + url
+                + "; start or remove that member, or correct the URL with etcdctl member update");
+      } else if (port == PeerPort.UNKNOWN) {
+        unchecked.add(url + ", which this machine does not reach");
+      }
+    }
+  }
+
+  /** Checks the flags with which a member runs. Call this after the cluster and the snapshot. */
   void addFlags(EtcdCommandLine line) {
+    hasFlags = true;
+    if (line.outcome() instanceof ConfigOutcome.Run(Configuration configuration)) {
+      MemberForecast member = new MemberForecast(configuration, obstacles, unchecked);
+      member.checkAddress(listed);
+      member.checkCertificates();
+      member.checkRoom(keyBytes, diskBytes);
+    }
     if (line.outcome() instanceof ConfigOutcome.Refused(String reason)) {
       obstacles.add(reason);
     }
@@ -173,12 +210,22 @@ final class SwapForecast {
     return obstacles.isEmpty();
   }
 
+  private String unseen() {
+    return hasFlags
+        ? "the flags, files and disks of the other members; each machine's memory; damage in the members' files"
+        : "the members' flags, with their files for TLS, their quota and their disks (give one member's after --); each machine's memory; damage in the members' files";
+  }
+
   List<String> lines() {
     return Stream.of(
             facts.stream(),
             Stream.of(
                 "Left behind: the ids of the cluster and its members; the time that leases have used up"),
             leftBehind.stream().map("Left behind: "::concat),
+            changes.stream().map("Different: "::concat),
+            Stream.of(
+                "Different: the limits of transactions and responses; see Differences in docs/etcd.md"),
+            Stream.concat(unchecked.stream(), Stream.of(unseen())).map("Not checked: "::concat),
             obstacles.stream().map("In the way: "::concat),
             Stream.of(
                 works() ? "The swap will work" : "The swap will not work until that is changed"))

@@ -119,7 +119,9 @@ final class EtcdReplayTest {
   void aFullStoreTakesOnlyDeletions() throws IOException {
     AlarmRequest.Builder alarm = AlarmRequest.newBuilder().setAlarm(AlarmType.NOSPACE);
     var _ = apply("", 10, alarm.setAction(AlarmRequest.AlarmAction.ACTIVATE).build());
-    assertFalse(apply("root", TXN, txn(put("b")).build()));
+    assertInexact("NOSPACE", "root", TXN, txn(put("b")).build());
+    RequestOp.Builder nested = RequestOp.newBuilder().setRequestTxn(txn(put("b")));
+    assertInexact("NOSPACE", "root", TXN, TxnRequest.newBuilder().addFailure(nested).build());
     assertTrue(apply("root", REVOKE, revocation()));
     var _ = apply("", 10, alarm.setAction(AlarmRequest.AlarmAction.DEACTIVATE).build());
     assertTrue(apply("root", PUT, put("b").build()));

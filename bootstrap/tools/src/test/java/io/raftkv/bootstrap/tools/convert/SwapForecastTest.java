@@ -2,11 +2,15 @@ package io.raftkv.bootstrap.tools.convert;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.raftkv.bootstrap.etcd.EtcdCommandLine;
 import io.raftkv.protocol.etcd.Member;
 import io.raftkv.protocol.etcd.StatusResponse;
+import io.raftkv.testkit.tls.CertificateSpec;
+import io.raftkv.testkit.tls.TestCa;
 import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -85,5 +89,42 @@ final class SwapForecastTest {
   void theHistoryIsJudgedByTheHeapThatIsNamed() {
     forecast.addHistory(100 << 20, 256);
     assertSays("the oldest history, unless the first start has a heap of 448 MiB");
+  }
+
+  @Test
+  void aStalePeerUrlIsInTheWayAndWhatIsOutOfReachIsNamed() {
+    forecast.addCluster(
+        StatusResponse.newBuilder().setVersion("3.5.16").setLeader(1).build(),
+        List.of(member(1, "a"), member(2, "b"), member(3, "c")));
+    Map<String, PeerPort> ports = Map.of("host:1", PeerPort.OPEN, "host:2", PeerPort.CLOSED);
+    forecast.addPeerPorts(address -> ports.getOrDefault(address, PeerPort.UNKNOWN));
+    assertFalse(forecast.works());
+    assertSays(
+        "In the way: nothing listens at the peer URL of b",
+        "Not checked: the peer URL of c",
+        "Not checked: the members' flags");
+  }
+
+  @Test
+  void peerCertificatesThatNobodyTrustsAreInTheWay(@TempDir Path folder) throws IOException {
+    TestCa.named("private")
+        .issue(CertificateSpec.node("a"))
+        .write(folder.resolve("c"), folder.resolve("k"));
+    List<String> flags =
+        List.of(
+            "--listen-peer-urls=https://127.0.0.1:2380",
+            "--initial-advertise-peer-urls=https://127.0.0.1:2380",
+            "--peer-cert-file=" + folder.resolve("c"),
+            "--peer-key-file=" + folder.resolve("k"));
+    forecast.addFlags(EtcdCommandLine.read(flags, Map.of(), "3.7.0"));
+    assertFalse(forecast.works());
+    assertSays("the other nodes would refuse the certificate");
+  }
+
+  @Test
+  void aPermissionWithAnEmptyKeyMatchesNoKey() {
+    for (String end : List.of("", "\0", "z")) {
+      assertNull(EtcdUsers.range(ByteString.EMPTY, ByteString.copyFromUtf8(end)));
+    }
   }
 }
