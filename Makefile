@@ -62,6 +62,7 @@ test-mutations:     ## list the faults in deciding classes that no quick test no
 simulate:           ## draw new seeds for both simulations and the fuzzers: MINUTES=60; see docs/simulation.md
 	$(SEEDED) -pl architecture-tests/simulation,architecture-tests/system -Dtest=ClusterSimulationTest,RaftSimulationTest \
 	  -Dslow.jit=-XX:+TieredCompilation -Draftkv.seconds=$$((60 * $(MINUTES)))
+	$(SEEDED) -pl architecture-tests/simulation -Dtest=ClockSimulationTest -Draftkv.seconds=$$((10 * $(MINUTES)))
 	$(SEEDED) -pl adapters-grpc/etcd,adapters-raft,bootstrap/kvcli -Dtest='*FuzzTest' -Draftkv.seconds=$$((($(MINUTES) + 3) / 4))
 test-damage:        ## damage each file of a member, and each pair of its files, in five ways: SEED=n PAIRS=n
 	$(SEEDED) -pl architecture-tests/system -Dtest=DamagedFilesTest -Draftkv.pairs=$(PAIRS) $(if $(SEED),-Draftkv.seed=$(SEED))

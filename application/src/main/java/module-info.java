@@ -55,6 +55,7 @@ module io.raftkv.application {
       io.raftkv.testkit;
   exports io.raftkv.application.health to
       io.raftkv.bootstrap,
+      io.raftkv.bootstrap.config,
       io.raftkv.bootstrap.tools;
   exports io.raftkv.application.lock to
       io.raftkv.testkit;

@@ -5,6 +5,7 @@
  *   broken    lets all syncs fail
  *   glitch    points to a part of a path. The next sync of such a file fails, which removes the link
  *   hang      lets syncs wait until this link is gone, except while a glitch is pending
+ *   stuck     points to a part of a path. The syncs of such files wait until this link is gone
  *   ahead     points to the seconds by which the wall clock is ahead
  */
 #define _GNU_SOURCE
@@ -22,14 +23,21 @@ static const char *order(char path[4096], const char *name) {
   return path;
 }
 
-static int takes_glitch(int file) {
+static int is_named_by(const char *link, int file, char name[4096]) {
   char path[4096];
   char part[256] = {0};
   char descriptor[32];
-  char name[4096] = {0};
   snprintf(descriptor, sizeof descriptor, "/proc/self/fd/%d", file);
-  return readlink(order(path, "glitch"), part, sizeof part - 1) > 0 &&
-         readlink(descriptor, name, sizeof name - 1) > 0 && strstr(name, part) != NULL && unlink(path) == 0;
+  return readlink(order(path, link), part, sizeof part - 1) > 0 && readlink(descriptor, name, 4095) > 0 &&
+         strstr(name, part) != NULL;
+}
+
+/* The node's probe of the disk syncs the folder of the snapshots. It has no data that a glitch could cost. */
+static int takes_glitch(int file) {
+  char path[4096];
+  char name[4096] = {0};
+  return is_named_by("glitch", file, name) && strcmp(strrchr(name, '/'), "/snapshots") != 0 &&
+         unlink(order(path, "glitch")) == 0;
 }
 
 static int sick_sync(long call, int file) {
@@ -42,6 +50,9 @@ static int sick_sync(long call, int file) {
     }
   }
   while (readlink(order(path, "hang"), text, 1) > 0 && readlink(order(path, "glitch"), text, 1) < 0) {
+    usleep(10000);
+  }
+  for (char name[4096] = {0}; is_named_by("stuck", file, name);) {
     usleep(10000);
   }
   if (readlink(order(path, "broken"), text, 1) > 0 || takes_glitch(file)) {

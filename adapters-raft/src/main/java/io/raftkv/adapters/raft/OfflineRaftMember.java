@@ -3,6 +3,7 @@ package io.raftkv.adapters.raft;
 import io.raftkv.adapters.raft.lifecycle.StartCheck;
 import io.raftkv.adapters.raft.log.BatchReader;
 import io.raftkv.adapters.raft.log.ConfigurationFile;
+import io.raftkv.adapters.raft.log.FlushMark;
 import io.raftkv.adapters.raft.log.LogRewrite;
 import io.raftkv.adapters.raft.log.LogScan;
 import io.raftkv.adapters.raft.log.LogSize;
@@ -84,6 +85,23 @@ public final class OfflineRaftMember implements OfflineMember {
   private StoredLog stored(long covered) throws IOException {
     Member member = member();
     return StoredLog.read(presentLog(member), member, file.impliesFlushMark(), covered);
+  }
+
+  /** Returns why the log cannot be the whole one that a move has brought; null if it can. */
+  public @Nullable String unconfirmableReason() throws IOException {
+    StoredLog log = stored(-1);
+    if (log.mark() instanceof Stored.Damaged(String why)) {
+      return why;
+    }
+    if (log.isLost() || log.isDropped()) {
+      return "the log in " + log.folder() + " is missing or incomplete";
+    }
+    return log.lostVoteReason();
+  }
+
+  /** Works as {@link FlushMark#confirmMove}. */
+  public boolean confirmMove(boolean dryRun) throws IOException {
+    return FlushMark.confirmMove(presentLog(member()), dryRun);
   }
 
   private Member member() throws IOException {

@@ -193,7 +193,8 @@ public final class RaftGroup implements ReplicatedLog, Replication {
             reports,
             divergence,
             threads,
-            clock);
+            clock,
+            network.duplicates());
     router =
         new ProposalRouter(
             identity,
@@ -262,6 +263,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
             reports,
             gossip,
             threads,
+            network.duplicates(),
             (nodeId, address) -> changes.changeOnLeader(ChangeKind.JOIN, nodeId, address));
     memberList = new MemberListRepair(current, reports, membership);
     registered = new RegisteredNodes(current, gossip, membership, threads);
@@ -292,7 +294,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
             network.debugTransport(),
             gossip,
             membership,
-            new JoinHandler(identity, joinState, current, supervisor),
+            new JoinHandler(identity, joinState, current, supervisor, network),
             snapshots,
             transfers,
             limit,
@@ -372,6 +374,16 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   @Override
   public boolean needsRestart() {
     return ParticipationView.needsRestart(serving.unavailableReason());
+  }
+
+  @Override
+  public @Nullable String withheldVote() {
+    return serving.withheldVote();
+  }
+
+  @Override
+  public boolean isRegainingVote() {
+    return limit.isSet() && serving.withheldVote() == null;
   }
 
   @Override

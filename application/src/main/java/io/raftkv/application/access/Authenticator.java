@@ -1,6 +1,7 @@
 package io.raftkv.application.access;
 
 import io.raftkv.application.api.auth.Credentials;
+import io.raftkv.application.clock.StoreClock;
 import io.raftkv.application.port.auth.Tokens;
 import io.raftkv.application.problem.DenialMessages;
 import io.raftkv.domain.access.Actor;
@@ -65,7 +66,7 @@ final class Authenticator {
       };
     }
     Actor actor = identified.actor();
-    return switch (now.resolve(actor, clock.millis())) {
+    return switch (now.resolve(actor, CredentialTime.of(actor, now, clock))) {
       case Resolution.Known(Principal principal) -> {
         // A revoked token is not renewed, so it expires before the revocation is forgotten.
         if (identified.toRenew() != null) {
@@ -108,7 +109,7 @@ final class Authenticator {
    * invalid, because it would be valid for too long.
    */
   private boolean isValidNow(Tokens.Claims claims, boolean isRenewedByUse) {
-    long now = clock.millis();
+    long now = StoreClock.latestMillis(clock, claims.issuedMillis());
     return (isRenewedByUse ? renewals.expiresMillis(claims) : claims.expiresMillis()) > now
         && claims.issuedMillis() <= now + RevokedToken.KEPT_BEYOND_MILLIS;
   }
@@ -151,7 +152,7 @@ final class Authenticator {
 
   private @Nullable Identified external(String token, AuthState now) {
     Tokens.ExternalClaims claims = tokens.verifyExternal(token);
-    if (claims == null || claims.expiresMillis() <= clock.millis()) {
+    if (claims == null || claims.expiresMillis() <= StoreClock.latestMillis(clock, 0)) {
       return null;
     }
     User user = now.user(claims.userName());

@@ -2,6 +2,7 @@ package io.raftkv.application.access;
 
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.Origin;
+import io.raftkv.application.clock.StoreClock;
 import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.Principal;
@@ -49,7 +50,7 @@ public final class CallerRevalidator {
   boolean hasExpired(Caller caller) {
     return caller instanceof Caller.Known known
         && known.expiresMillis() != Long.MAX_VALUE
-        && known.expiresMillis() <= clock.millis();
+        && known.expiresMillis() <= StoreClock.latestMillis(clock, Long.MAX_VALUE);
   }
 
   /** Authenticates the caller again. */
@@ -58,7 +59,9 @@ public final class CallerRevalidator {
     long revision = now.revision(); // read first: a concurrent change is checked again
     return switch (caller) {
       case Caller.Known known ->
-          switch (now.resolve(known.principal().actor(), clock.millis())) {
+          switch (now.resolve(
+              known.principal().actor(),
+              CredentialTime.of(known.principal().actor(), now, clock))) {
             case Resolution.Known(Principal principal) ->
                 new Refreshed.Valid(
                     new Caller.Known(principal, revision, known.expiresMillis(), known.origin()));

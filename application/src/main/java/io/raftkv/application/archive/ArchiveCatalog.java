@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 /**
  * Notes the positions of backups, and decides which backups and changes are kept. Thread-safe;
@@ -21,14 +21,14 @@ import java.util.function.Predicate;
  *
  * @param window for how long each moment stays reachable
  * @param clock the store's time
- * @param trustsAge whether files that seem to have an age certainly have it
+ * @param horizon returns the latest time that is certainly so long ago; negative if none is
  */
 public record ArchiveCatalog(
     BackupStore backupStore,
     ChangeCodec codec,
     Duration window,
     InstantSource clock,
-    Predicate<Duration> trustsAge)
+    ToLongFunction<Duration> horizon)
     implements BackupCatalog {
   /**
    * One backup stays for each such part of the window, so that the window's beginning can move on.
@@ -38,7 +38,7 @@ public record ArchiveCatalog(
   /** Creates the catalog of a store whose clock is right. */
   public ArchiveCatalog(
       BackupStore backupStore, ChangeCodec codec, Duration window, InstantSource clock) {
-    this(backupStore, codec, window, clock, _ -> true);
+    this(backupStore, codec, window, clock, age -> clock.millis() - age.toMillis());
   }
 
   Archive archive(long storeId) {
@@ -79,7 +79,7 @@ public record ArchiveCatalog(
   }
 
   private long windowStart() {
-    return trustsAge.test(window) ? clock.millis() - window.toMillis() : -1;
+    return horizon.applyAsLong(window);
   }
 
   /**

@@ -5,6 +5,8 @@ package io.raftkv.application.clock;
  * clock takes time, so only the bounds are known.
  */
 record Offset(long least, long most) {
+  static final long TOLERANCE = StoreClock.TOLERANCE.toNanos() / 1_000;
+
   /** Returns the offset of a clock that has shown a millisecond between two monotonic times. */
   static Offset of(long shownMillis, long fromMicros, long toMicros) {
     return new Offset(shownMillis * 1_000 - toMicros, (shownMillis + 1) * 1_000 - fromMicros);
@@ -18,5 +20,14 @@ record Offset(long least, long most) {
   /** Returns how far the given offset lies above the bounds; negative if it lies below them. */
   long excessOf(long offset) {
     return offset - nearest(offset);
+  }
+
+  /** Returns whether the given offset is within the tolerance of the bounds. */
+  boolean isNear(long offset) {
+    return Math.abs(excessOf(offset)) <= TOLERANCE;
+  }
+
+  long width() {
+    return most - least;
   }
 }

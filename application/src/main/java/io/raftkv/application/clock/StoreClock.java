@@ -4,27 +4,33 @@ import io.raftkv.domain.command.CommandBatch;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The store's time on one node. It advances by the monotonic clock, and stays near the wall clocks
- * of a majority of the voters. A standalone server is its own majority. If those clocks jump, the
- * time is in doubt, and follows them only once the jump has lasted. Thread-safe.
+ * of a majority of the voters. A standalone server is its own majority. Thread-safe.
  *
  * <p>A node that starts takes the time of the running members. Without any, it takes the wall
- * clocks' time, but none before that of the log. Its time is <em>settled</em> from then on.
+ * clocks' time, but none before that of the log. Its time is <em>settled</em> from then on, and
+ * <em>confirmed</em> once a majority's clocks have agreed with it. A confirmed time follows a jump
+ * of those clocks only once the jump has lasted.
+ *
+ * <p>While the time is in doubt, data end by its earliest value ({@link #expiry}, {@link
+ * #horizon}), and credentials by its latest ({@link #latestMillis}).
  */
 public final class StoreClock implements InstantSource {
   /** The largest difference between two clocks that is no jump. */
   public static final Duration TOLERANCE = Duration.ofSeconds(2);
+
+  /** The largest error that the store does not correct in the deadlines of keys. */
+  public static final Duration PRECISION = Duration.ofMillis(CommandBatch.LATE_MILLIS);
 
   /** The time for which a jump must last until the store follows it. */
   public static final Duration LASTING = Duration.ofMinutes(10);
@@ -42,10 +48,11 @@ public final class StoreClock implements InstantSource {
    */
   private static final long SLEW_MAX_MICROS = 2 * APART_MICROS + TOLERANCE_MICROS;
 
+  /** The time after a correction in which the members that know of it extend the deadlines. */
+  private static final Duration CORRECTING = Duration.ofSeconds(15);
+
   /** The longest time for which a request with a deadline waits for its turn. */
   static final Duration IN_FLIGHT = Duration.ofSeconds(3);
-
-  private static final int JUMPS_KEPT = 16;
 
   private final InstantSource wall;
   private final LongSupplier nanoTime;
@@ -58,15 +65,25 @@ public final class StoreClock implements InstantSource {
   private volatile boolean isSettled;
   private volatile boolean isShared;
   private volatile long steadyFromMicros;
+  private volatile boolean isConfirmed;
+  private volatile long startLogMillis;
+  private volatile Bounds bounds = Bounds.NONE;
   private long settledMicros; // guarded by this
   private long settledMillis; // guarded by this
+  private boolean isPeerCorrecting; // guarded by this
 
   /** Whether the clocks have agreed with the time well after the start. Guarded by this. */
   private boolean isStartProven;
 
   private @Nullable Offset lastMajority; // guarded by this
+  private @Nullable Disagreement disagreement; // guarded by this
   private @Nullable Doubt doubt; // guarded by this
-  private final Deque<Jump> jumps = new ArrayDeque<>(); // guarded by this
+  private final Jumps jumps = new Jumps(); // guarded by this
+
+  /** The offset of the earliest time when a majority last responded. Guarded by this. */
+  private @Nullable Long lastEarliest;
+
+  private volatile List<Correction> corrections = List.of();
 
   /** An offset from the monotonic clock, which is reached once a lead has been lost. */
   private record Course(long offset, long lead, long sinceMicros) {
@@ -78,8 +95,59 @@ public final class StoreClock implements InstantSource {
   /** A jump of the majority's clocks to an offset, which the time has not followed. */
   private record Doubt(long offset, long sinceMicros) {}
 
-  /** A jump that the time has followed, when it showed {@code fromMillis}. */
-  private record Jump(long fromMillis, long millis, long atMicros) {}
+  /**
+   * The range in which the true time may be, in microseconds.
+   *
+   * @param earliest the offset of the earliest time of a member that no majority contradicts
+   * @param ahead the lead of the latest such time over this node's
+   * @param wallsAhead the lead of wall clocks that may be right
+   * @param doubtSinceMicros the monotonic time since which something disagrees; else {@link #NEVER}
+   * @param validUntilMicros the monotonic time at which the readings are too old
+   */
+  private record Bounds(
+      long earliest, long ahead, long wallsAhead, long doubtSinceMicros, long validUntilMicros) {
+    static final long NEVER = Long.MAX_VALUE;
+    static final Bounds NONE = new Bounds(0, 0, 0, NEVER, Long.MIN_VALUE);
+  }
+
+  /**
+   * The time by which keys expire.
+   *
+   * @param millis the earliest value of the store's time; {@link #UNKNOWN} if no key may expire
+   * @param corrections the recent forward jumps of this value, oldest first
+   * @param isPaused whether some member has just had such a jump, so that no key may expire yet
+   */
+  public record Expiry(long millis, List<Correction> corrections, boolean isPaused) {
+    /** Creates the time of a clock that is trusted. */
+    public Expiry(long millis) {
+      this(millis, List.of(), false);
+    }
+  }
+
+  /**
+   * A forward jump of the time by which keys expire. The deadlines from before it may be too early
+   * by its size.
+   *
+   * @param toMillis the time after the jump
+   * @param atMicros the monotonic time of the jump
+   */
+  public record Correction(long millis, long toMillis, long atMicros) {}
+
+  /**
+   * The time of another node, as it reports it.
+   *
+   * @param millis the store's time; {@link #UNKNOWN} if it is not settled, or not reported
+   * @param isConfirmed whether a majority's clocks have ever agreed with it
+   * @param isCorrecting whether it has just had a {@link Correction}
+   */
+  public record Report(long millis, boolean isConfirmed, boolean isCorrecting) {
+    public static final Report NONE = new Report(UNKNOWN, false, false);
+  }
+
+  /**
+   * A difference between this node's clocks and those of other voters, which no majority decides.
+   */
+  public record Disagreement(List<String> nodes, Duration size) {}
 
   private StoreClock(String nodeId, InstantSource wall, LongSupplier nanoTime, boolean trustsWall) {
     this.wall = wall;
@@ -158,7 +226,8 @@ public final class StoreClock implements InstantSource {
 
   private long leadOverMajority(long shownMillis) {
     long offset = shownMillis * 1_000 - elapsedMicros();
-    Offset majority = peers.ofMajority(voters.get(), new Offset(offset, offset));
+    Offset majority =
+        peers.of(voters.get(), new Offset(offset, offset), elapsedMicros()).ofMajority();
     return majority == null || isShared ? 0 : majority.excessOf(offset) / 1_000;
   }
 
@@ -167,9 +236,11 @@ public final class StoreClock implements InstantSource {
     return wall.millis();
   }
 
-  /** Returns the time for a report to other nodes; {@link #UNKNOWN} until it is settled. */
-  public long settledMillis() {
-    return isSettled ? millis() : UNKNOWN;
+  /** Returns the time for a report to other nodes. */
+  public Report report() {
+    return isSettled
+        ? new Report(millis(), trustsWall || isConfirmed, isCorrecting(elapsedMicros()))
+        : Report.NONE;
   }
 
   /** Returns how far the wall clock is ahead of the store's time; negative if it is behind. */
@@ -182,9 +253,14 @@ public final class StoreClock implements InstantSource {
     return -readWall().excessOf(course.offsetAt(elapsedMicros())) / 1_000;
   }
 
-  /** Returns the same for alarms; 0 until the time is settled, since it may be a wrong clock's. */
+  /** Returns the same for alarms; 0 while the store's time may itself be that of a wrong clock. */
   public long settledAheadMillis() {
-    return isSettled ? aheadMillis() : 0;
+    return isSettled && disagreement() == null ? aheadMillis() : 0;
+  }
+
+  /** Returns what keeps the members from one confirmed time; null if nothing does. */
+  public synchronized @Nullable Disagreement disagreement() {
+    return disagreement;
   }
 
   /** Returns the monotonic time for {@link #compare}. */
@@ -196,15 +272,18 @@ public final class StoreClock implements InstantSource {
    * Notes the clocks in another node's response, which has just arrived.
    *
    * @param askedNanos the {@link #nanoTime} before the request was sent
-   * @param storeMillis the node's {@link #settledMillis}
    */
-  public void compare(String nodeId, long askedNanos, long wallMillis, long storeMillis) {
+  public void compare(String nodeId, long askedNanos, long wallMillis, Report store) {
     long from = (askedNanos - originNanos) / 1_000;
     long to = elapsedMicros();
     peers.put(
         nodeId,
-        Offset.of(wallMillis, from, to),
-        storeMillis == UNKNOWN ? null : Offset.of(storeMillis, from, to));
+        new PeerClocks.Reading(
+            Offset.of(wallMillis, from, to),
+            store.millis() == UNKNOWN ? null : Offset.of(store.millis(), from, to),
+            store.isConfirmed(),
+            store.isCorrecting(),
+            from));
   }
 
   /** Settles the time if that is possible now, and returns whether it is settled. */
@@ -238,27 +317,41 @@ public final class StoreClock implements InstantSource {
     long log = isSettled ? UNKNOWN : logMillis.getAsLong();
     synchronized (this) {
       Offset own = readWall();
-      Offset majority = peers.ofMajority(names, own);
+      VoterClocks clocks = peers.of(names, own, elapsedMicros());
+      Offset majority = clocks.ofMajority();
       lastMajority = majority;
       if (!isSettled) {
-        start(names, own, majority, log);
-      } else if (majority != null) {
-        approach(majority.nearest(course.offset()), peers.storeTimes(names));
+        start(clocks, own, majority, log);
+      }
+      if (isSettled) {
+        boolean wasConfirmed = confirm(clocks);
+        if (majority != null) {
+          approach(majority.nearest(course.offset()), clocks);
+        }
+        var _ = confirm(clocks);
+        review(clocks, own, wasConfirmed);
       }
     }
   }
 
-  private void start(List<String> names, Offset own, @Nullable Offset majority, long log) {
-    List<Offset> running = peers.storeTimes(names);
+  /** Notes whether the time is confirmed now, and returns whether it has ever been. */
+  private boolean confirm(VoterClocks clocks) {
+    if (clocks.confirm(course.offset()) || clocks.isConfirmedElsewhere(course.offset())) {
+      isConfirmed = true;
+    }
+    return isConfirmed;
+  }
+
+  private void start(VoterClocks clocks, Offset own, @Nullable Offset majority, long log) {
+    List<Offset> running = clocks.storeTimes();
     long now = elapsedMicros();
     long offset = own.nearest(course.offset());
     long ofLog = Math.max(0, log) * 1_000 - now;
     if (!running.isEmpty()) {
-      offset = running.stream().min(Comparator.comparingLong(Offset::most)).get().nearest(offset);
+      offset = chosenAmong(running, clocks).nearest(offset);
     } else if (majority != null) {
       // An empty log has no deadlines that a wrong clock could end, so fewer clocks may decide.
-      Offset clocks = log == 0 ? peers.ofKnown(names, own) : majority;
-      offset = Math.max(ofLog, firstOffset(clocks, offset, ofLog));
+      offset = Math.max(ofLog, firstOffset(log == 0 ? clocks.ofKnown() : majority, offset, ofLog));
     }
     if (Math.abs(offset - course.offset()) > TOLERANCE_MICROS) {
       steadyFromMicros = now + micros(IN_FLIGHT);
@@ -267,8 +360,18 @@ public final class StoreClock implements InstantSource {
     if (!running.isEmpty() || (majority != null && log != UNKNOWN)) {
       settledMicros = now;
       settledMillis = millisAt(now);
+      startLogMillis = log;
+      lastEarliest = offset;
       isSettled = true;
     }
+  }
+
+  /** Chooses a running member's time that the wall clocks confirm, or else the earliest. */
+  private static Offset chosenAmong(List<Offset> running, VoterClocks clocks) {
+    return Collections.min(
+        running,
+        Comparator.comparing((Offset time) -> !clocks.confirm(time.least()))
+            .thenComparingLong(Offset::most));
   }
 
   /**
@@ -302,11 +405,11 @@ public final class StoreClock implements InstantSource {
     }
   }
 
-  private void approach(long offset, List<Offset> running) {
+  private void approach(long offset, VoterClocks clocks) {
     long now = elapsedMicros();
     if (Math.abs(offset - course.offset()) <= TOLERANCE_MICROS) {
       doubt = null;
-      isStartProven |= now - settledMicros >= LASTING_MICROS;
+      isStartProven |= now - settledMicros >= LASTING_MICROS && clocks.confirm(offset);
       follow(offset, now);
       return;
     }
@@ -315,18 +418,79 @@ public final class StoreClock implements InstantSource {
     }
     long lasted = now - doubt.sinceMicros();
     // Another member has followed the jump already, or this node's monotonic clock has stood still.
-    boolean isStoreThere =
-        running.stream().anyMatch(other -> Math.abs(other.excessOf(offset)) <= TOLERANCE_MICROS);
-    if (lasted >= LASTING_MICROS || isStoreThere) {
-      if (lasted >= LASTING_MICROS / 2) {
-        jumps.add(new Jump(millisAt(now), (offset - course.offsetAt(now)) / 1_000, now));
-        if (jumps.size() > JUMPS_KEPT) {
-          jumps.remove();
-        }
+    boolean isStoreThere = clocks.storeTimes().stream().anyMatch(other -> other.isNear(offset));
+    // The log confirms a time, too: clocks that are behind it must wait.
+    boolean yields =
+        !isConfirmed
+            && clocks.confirm(offset)
+            && (now + offset + TOLERANCE_MICROS) / 1_000 >= startLogMillis;
+    if (lasted >= LASTING_MICROS || isStoreThere || yields) {
+      if (lasted >= LASTING_MICROS / 2 || !isConfirmed) {
+        jumps.add(jumpTo(doubt, now));
       }
       doubt = null;
       follow(offset, now);
     }
+  }
+
+  private Jumps.Jump jumpTo(Doubt open, long now) {
+    long size = (open.offset() - course.offsetAt(now)) / 1_000;
+    return new Jumps.Jump(millisAt(open.sinceMicros()), millisAt(now), size, now);
+  }
+
+  /** Notes how far the true time may be from this node's, and whether that was just corrected. */
+  private void review(VoterClocks clocks, Offset ownWall, boolean wasConfirmed) {
+    long now = elapsedMicros();
+    long own = course.offset();
+    Offset stores = clocks.storeRange(own);
+    Offset majority = clocks.ofMajority();
+    // Wall clocks that differ put only a time in doubt that they have never confirmed.
+    Offset walls =
+        !isConfirmed && majority != null && majority.width() > TOLERANCE_MICROS
+            ? majority
+            : new Offset(own, own);
+    long latestWall = Math.max(doubt != null ? doubt.offset() : own, walls.most());
+    Bounds before = bounds;
+    if (!corrections.isEmpty() && now - corrections.getLast().atMicros() > LASTING_MICROS) {
+      corrections = List.of();
+    }
+    isPeerCorrecting = clocks.others().values().stream().anyMatch(PeerClocks.Reading::isCorrecting);
+    if (clocks.hasMajority()) {
+      // A node that only catches up after its own pause has had no doubt, or only for a moment.
+      boolean counts = !wasConfirmed || before.doubtSinceMicros() <= now - TOLERANCE_MICROS;
+      if (counts && lastEarliest != null && stores.least() - lastEarliest > micros(PRECISION)) {
+        addCorrection(stores.least() - lastEarliest, stores.least(), now);
+      }
+      lastEarliest = stores.least();
+    }
+    long width = Math.max(stores.width(), walls.width());
+    List<String> differing = width > 0 ? clocks.differingFrom(ownWall, own) : List.of();
+    disagreement =
+        differing.isEmpty() ? null : new Disagreement(differing, Duration.ofMillis(width / 1_000));
+    bounds =
+        new Bounds(
+            stores.least(),
+            stores.most() - own,
+            Math.max(0, latestWall - own),
+            doubt != null || width > 0 ? Math.min(now, before.doubtSinceMicros()) : Bounds.NEVER,
+            clocks.isAlone() ? Long.MIN_VALUE : validUntil(clocks));
+  }
+
+  private void addCorrection(long micros, long toOffset, long now) {
+    Correction added = new Correction(Math.ceilDiv(micros, 1_000), (now + toOffset) / 1_000, now);
+    corrections = Stream.concat(corrections.stream(), Stream.of(added)).toList();
+  }
+
+  private boolean isCorrecting(long now) {
+    List<Correction> recent = corrections;
+    return !recent.isEmpty() && now - recent.getLast().atMicros() < micros(CORRECTING);
+  }
+
+  private static long validUntil(VoterClocks clocks) {
+    return clocks.others().values().stream()
+        .mapToLong(reading -> reading.askedMicros() + micros(PRECISION))
+        .max()
+        .orElse(Long.MAX_VALUE);
   }
 
   private void follow(long offset, long now) {
@@ -337,16 +501,57 @@ public final class StoreClock implements InstantSource {
   }
 
   /**
-   * Returns whether data that seem to have this age may be deleted for it. After a jump, that takes
-   * as much elapsed time. At a start, the clocks and the log may all be wrong, so the clocks get
-   * some minutes to be corrected.
+   * Returns the time by which keys expire. A member needs a recent reading of another one for that,
+   * since its own monotonic clock may have jumped.
    */
-  public synchronized boolean vouchesFor(Duration age) {
+  public synchronized Expiry expiry() {
+    if (trustsWall) {
+      return new Expiry(millis());
+    }
+    long now = elapsedMicros();
+    return new Expiry(
+        now <= bounds.validUntilMicros() ? Math.floorDiv(now + bounds.earliest(), 1_000) : UNKNOWN,
+        corrections,
+        isPeerCorrecting || isCorrecting(now));
+  }
+
+  /**
+   * Returns the latest time of the store that is certainly this long ago; {@link #UNKNOWN} if there
+   * is none. A jump adds its size to the age for as long. At a start, the clocks and the log may
+   * all be wrong, so the clocks get some minutes to be corrected.
+   */
+  public synchronized long horizon(Duration age) {
     long before = elapsedMicros() - micros(age);
-    return trustsWall
-        || (isSettled
-            && (isStartProven || settledMicros <= before)
-            && (jumps.isEmpty() || jumps.getLast().atMicros() <= before));
+    long earliest = expiry().millis();
+    return earliest != UNKNOWN && (trustsWall || isStartProven || settledMicros <= before)
+        ? Math.max(UNKNOWN, earliest - age.toMillis() - jumps.forwardMillisSince(before))
+        : UNKNOWN;
+  }
+
+  /**
+   * Returns the time by which a credential ends: the latest that may be true. A credential that was
+   * issued during the present doubt ages by elapsed time, so that users can still log in.
+   */
+  public long latestMillis(long issuedMillis) {
+    Bounds known = bounds;
+    if (known.doubtSinceMicros() == Bounds.NEVER) {
+      return millis();
+    }
+    // Tokens have whole seconds.
+    boolean isNew =
+        issuedMillis >= millisAt(known.doubtSinceMicros()) / 1_000 * 1_000
+            && issuedMillis > startLogMillis;
+    return millis() + Math.max(known.ahead(), isNew ? 0 : known.wallsAhead()) / 1_000;
+  }
+
+  /** Works as {@link #latestMillis(long)} for the store's time; any other clock is trusted. */
+  public static long latestMillis(InstantSource clock, long issuedMillis) {
+    return clock instanceof StoreClock store ? store.latestMillis(issuedMillis) : clock.millis();
+  }
+
+  /** Returns whether the node may issue credentials: no other member may be right to end them. */
+  public boolean givesCredentials() {
+    return settle() && bounds.ahead() <= micros(PRECISION);
   }
 
   /**
@@ -354,20 +559,7 @@ public final class StoreClock implements InstantSource {
    * store's time and the wall clocks have disagreed since this node's start.
    */
   public synchronized List<Long> otherMeanings(long millis) {
-    long now = elapsedMicros();
-    List<Jump> all = new ArrayList<>(jumps);
-    if (doubt != null) {
-      all.add(new Jump(millisAt(now), (doubt.offset() - course.offsetAt(now)) / 1_000, now));
-    }
-    List<Long> others = new ArrayList<>();
-    for (Jump jump : all) {
-      long other = millis - jump.millis();
-      if (other >= settledMillis && other <= jump.fromMillis()) {
-        others.add(other);
-      } else if (other > jump.fromMillis() && millis <= jump.fromMillis() && jumps.contains(jump)) {
-        others.add(jump.fromMillis()); // the store has passed this time twice
-      }
-    }
-    return others;
+    Jumps.Jump open = doubt == null ? null : jumpTo(doubt, elapsedMicros());
+    return jumps.otherMeanings(millis, settledMillis, open);
   }
 }

@@ -219,7 +219,8 @@ public final class Group {
   public void useClock(StoreClock clock, boolean isFirst) {
     isShard = !isFirst;
     storeClock = clock;
-    historyCompactor.checkAges(clock::vouchesFor);
+    ttlSweeper.use(clock::expiry);
+    historyCompactor.useHorizon(clock::horizon);
     store.interpretTimes(clock::otherMeanings);
     store.checkTime(clock::settle);
     if (isFirst) {
@@ -257,6 +258,12 @@ public final class Group {
   public boolean givesDeadlines() {
     StoreClock clock = storeClock;
     return clock == null || clock.givesDeadlines();
+  }
+
+  /** Works as {@link StoreClock#givesCredentials}. */
+  public boolean givesCredentials() {
+    StoreClock clock = storeClock;
+    return clock == null || clock.givesCredentials();
   }
 
   /** Returns the replicated time, once the state has all that was committed before the start. */

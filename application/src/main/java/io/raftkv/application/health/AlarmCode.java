@@ -24,7 +24,7 @@ public enum AlarmCode {
   STATE_DIFFERS("the data of two nodes differ", null),
   /** The node's wall clock differs from the store's time. */
   CLOCK_WRONG("the clock is wrong", "the clock agrees with the store's time again"),
-  /** The node's certificate expires within 30 days. */
+  /** The node's certificate or its authority expires within 30 days. */
   CERTIFICATE_EXPIRING("the certificate expires soon", null),
   /** No client accepts the node's certificate. */
   CERTIFICATE_EXPIRED("the certificate has expired", null),
@@ -36,14 +36,28 @@ public enum AlarmCode {
   WRITES_LOST("acknowledged writes were lost", "the lost writes are no longer kept"),
   /** The node's disk or process is far slower than those of other voters. */
   NODE_SLOW("the node is slow", "the node is no longer slow"),
-  /** The disk of the node's log completes no write. */
+  /** A disk of the node completes no write. */
   DISK_STALLED("the disk hangs", "the disk works again"),
   /** The node takes no writes until it has opened its log again. */
   LOG_STALLED("the log takes no writes", "the log takes writes again"),
   /** Another member leads, but does not reach this node. */
   CUT_OFF("the leader does not reach the node", "the node is no longer cut off"),
   /** An output of the server's log takes no lines. */
-  LOG_BLOCKED("the log's output is blocked", "the log's output takes lines again");
+  LOG_BLOCKED("the log's output is blocked", "the log's output takes lines again"),
+  /** The members have different values of a setting that they must agree on. */
+  SETTINGS_DIFFER("the members' settings differ", "the members' settings agree again"),
+  /** The clocks of the members differ, and no majority decides between them. */
+  CLOCKS_DISAGREE("the store's time is in doubt", "the members agree on the time again"),
+  /** A replica of the node applies nothing, or its shard has no leader. */
+  GROUP_STALLED("a group makes no progress", "all groups make progress again"),
+  /** The backups or the continuous backup fall behind. */
+  BACKUP_STALLED("the backup stands still", "the backup goes on again"),
+  /** The node may lack acknowledged writes, so it helps to elect no leader. */
+  VOTE_WITHHELD("the node withholds its vote", null),
+  /** A second server has run with a copy of a member's files. */
+  MEMBER_DUPLICATED("two servers have a member's name", "the second server is gone"),
+  /** The node is not ready, waiting does not help, and no other alarm names the cause. */
+  NOT_SERVING("the node does not serve", "the node serves again");
 
   private final String summary;
   private final @Nullable String over;

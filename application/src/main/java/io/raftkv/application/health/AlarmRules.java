@@ -1,7 +1,6 @@
 package io.raftkv.application.health;
 
 import io.raftkv.application.api.admin.Cluster.Member;
-import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.api.admin.NodeStatus;
 import io.raftkv.application.api.admin.StoreStatistics;
 import io.raftkv.application.clock.StoreClock;
@@ -13,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,17 +47,26 @@ public final class AlarmRules {
   /** The percentage by which the use must fall before an alarm ends. */
   private static final int SLACK = 5;
 
+  /** The alarms that say why a node is not ready. */
+  private static final Set<AlarmCode> CAUSES =
+      Set.of(
+          AlarmCode.NO_LEADER,
+          AlarmCode.CUT_OFF,
+          AlarmCode.DISK_FULL,
+          AlarmCode.DISK_STALLED,
+          AlarmCode.LOG_STALLED,
+          AlarmCode.GROUP_STALLED);
+
   private final Alarms alarms;
+  private final StallTimer unready = new StallTimer(HealthEvaluator.PERIOD.multipliedBy(2));
   private final Duration noLeaderTimeout;
   private final StallTimer leaderless = new StallTimer(HealthEvaluator.PERIOD.multipliedBy(2));
   private final StallTimer stalledLog = new StallTimer(HealthEvaluator.PERIOD.multipliedBy(2));
+  private final StallTimer disagreeing = new StallTimer(HealthEvaluator.PERIOD.multipliedBy(2));
   private long refused;
   private long fullFrom = FULL;
   private boolean isDisarmed;
   private Map<String, StallTimer> silences = new HashMap<>();
-
-  /** The members that had another secret when they last answered. */
-  private Set<String> otherSecret = Set.of();
 
   /**
    * Creates rules that record their alarms in the list.
@@ -183,46 +191,6 @@ public final class AlarmRules {
   }
 
   /**
-   * Evaluates whether this node and the others accept each other's tokens. A member that does not
-   * answer still has the secret that it had.
-   *
-   * @param mine the fingerprints of this node's secrets; empty if it checks no credentials
-   */
-  public void secrets(List<String> mine, List<Member> members) {
-    Set<String> others = new TreeSet<>();
-    for (Member member : members) {
-      NodeCondition condition = member.condition();
-      boolean differs =
-          condition == null
-              ? !member.responds() && otherSecret.contains(member.id())
-              : !secretsAgree(mine, condition.secretFingerprints());
-      if (differs) {
-        others.add(member.id());
-      }
-    }
-    otherSecret = others;
-    alarms.set(
-        AlarmCode.JWT_SECRET_DIFFERS,
-        others.isEmpty()
-            ? null
-            : "this node has another auth.jwt_secret than "
-                + Quorum.names(List.copyOf(others))
-                + ", so users are logged out when they change the node; set the same on all nodes,"
-                + " and restart those that you change");
-  }
-
-  /**
-   * Returns whether two nodes accept each other's tokens. The first secret signs, and all verify,
-   * so nodes agree while a secret is being replaced. A node without fingerprints agrees with every
-   * other.
-   */
-  static boolean secretsAgree(List<String> mine, List<String> theirs) {
-    return mine.isEmpty()
-        || theirs.isEmpty()
-        || (theirs.contains(mine.getFirst()) && mine.contains(theirs.getFirst()));
-  }
-
-  /**
    * Evaluates the node's data and clock by those of the other members.
    *
    * @param mismatches the number of nodes with other data after the same entry
@@ -248,12 +216,45 @@ public final class AlarmRules {
                 + " minutes");
   }
 
+  /** Evaluates whether the members have one time. A difference of a moment is no alarm. */
+  public void clocks(StoreClock.@Nullable Disagreement disagreement, long nanoTime) {
+    Duration time = disagreeing.check(disagreement != null, 0, nanoTime);
+    alarms.set(
+        AlarmCode.CLOCKS_DISAGREE,
+        disagreement == null || time.compareTo(StoreClock.TOLERANCE) < 0
+            ? null
+            : "the clocks of this node and of "
+                + Quorum.names(disagreement.nodes())
+                + " are "
+                + disagreement.size().toSeconds()
+                + " s apart, and no majority decides; keys expire by the earlier time, and"
+                + " credentials by the later; set the wrong clock, or start the missing members");
+  }
+
+  /** Evaluates the servers that have run with a copy of a member's files, by that member. */
+  public void duplicates(Map<String, String> addresses) {
+    alarms.set(
+        AlarmCode.MEMBER_DUPLICATED,
+        addresses.isEmpty()
+            ? null
+            : addresses.entrySet().stream()
+                    .map(one -> "a second " + one.getKey() + " has run at " + one.getValue())
+                    .collect(Collectors.joining(", and "))
+                + " with a copy of the member's files; the cluster keeps it out, but stop it");
+  }
+
+  /** Evaluates the reason why the node gives no vote while one is needed; null if there is none. */
+  public void vote(@Nullable String withheld) {
+    alarms.set(AlarmCode.VOTE_WITHHELD, withheld);
+  }
+
   /** Evaluates the node's health, whose troubles with its disk and its network are alarms too. */
   public void health(HealthStatus health) {
     NodeStatus.NotReady why = health.notReady();
     alarms.set(
         AlarmCode.DISK_STALLED, why != null && health.isDiskStalled() ? why.message() : null);
     alarms.set(AlarmCode.CUT_OFF, why != null && health.isCutOff() ? why.message() : null);
+    alarms.set(AlarmCode.GROUP_STALLED, health.stalledGroups());
   }
 
   /**
@@ -271,6 +272,23 @@ public final class AlarmRules {
                 + time.toSeconds()
                 + " s: "
                 + Objects.requireNonNullElse(trouble, "see its log, and check its disk"));
+  }
+
+  /**
+   * Evaluates why the node is not ready, so that no lasting cause is without an alarm. Call this
+   * after the other rules.
+   *
+   * @param waitsForOthers whether a node that is starting cannot go on by itself
+   */
+  public void service(NodeStatus.@Nullable NotReady why, boolean waitsForOthers, long nanoTime) {
+    boolean passes =
+        why == null
+            || Set.of("draining", "catching_up").contains(why.code())
+            || (why.code().equals("recovering") && !waitsForOthers);
+    Duration time = unready.check(!passes, 0, nanoTime);
+    boolean isDue =
+        time.compareTo(GroupProgress.STALLED) >= 0 && CAUSES.stream().noneMatch(alarms::has);
+    alarms.set(AlarmCode.NOT_SERVING, why != null && isDue ? why.message() : null);
   }
 
   /** Evaluates the result of the {@link SlowNodeRule}. */
@@ -304,20 +322,22 @@ public final class AlarmRules {
                     : ", and in " + (folders.size() - 1) + " more beside it"));
   }
 
-  /** Evaluates the certificate by its expiry. */
-  public void certificate(Instant ends, Instant now) {
+  /**
+   * Evaluates the chain of certificates by its first expiry.
+   *
+   * @param what the certificate or authority that expires first, as the subject of a sentence
+   */
+  public void certificate(String what, Instant ends, Instant now) {
     boolean expired = !now.isBefore(ends);
     String advice = "; renew it: the server uses the new one without a restart";
     alarms.set(
         AlarmCode.CERTIFICATE_EXPIRED,
         expired
-            ? "the certificate expired at " + ends + ", and no client accepts it any more" + advice
+            ? what + " expired at " + ends + ", and no client accepts it any more" + advice
             : null);
     alarms.set(
         AlarmCode.CERTIFICATE_EXPIRING,
-        !expired && ends.isBefore(now.plus(SOON))
-            ? "the certificate expires at " + ends + advice
-            : null);
+        !expired && ends.isBefore(now.plus(SOON)) ? what + " expires at " + ends + advice : null);
   }
 
   /** Evaluates the master key by the reason why its last use failed; null if it did not. */

@@ -3,6 +3,8 @@ package io.raftkv.application.health;
 import io.raftkv.application.api.admin.NodeStatus.FatalCondition;
 import io.raftkv.application.api.admin.NodeStatus.NotReady;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +40,7 @@ public final class HealthEvaluator {
   private final long silentMillis;
   private final StallTimer disk = newTimer();
   private final StallTimer apply = newTimer();
+  private final StallTimer shard = newTimer();
   private final StallTimer replica = newTimer();
   private final StallTimer contact = newTimer();
   private final StallTimer unheard = newTimer();
@@ -55,18 +58,47 @@ public final class HealthEvaluator {
     return new StallTimer(PERIOD.multipliedBy(2));
   }
 
-  /** Returns the node's health. */
-  public HealthStatus evaluate(ProgressSample now, long nanoTime) {
+  /** Returns the health of a node without shards, whose data's disk works. */
+  HealthStatus evaluate(ProgressSample now, long nanoTime) {
+    return evaluate(now, null, GroupWatch.Result.WELL, nanoTime);
+  }
+
+  /**
+   * Returns the node's health.
+   *
+   * @param dataDisk what is wrong with the disk of the values and snapshots; null if it works
+   */
+  HealthStatus evaluate(
+      ProgressSample now, @Nullable String dataDisk, GroupWatch.Result groups, long nanoTime) {
     Duration writeStall = disk.check(now.writing(), now.writes(), nanoTime);
-    // While the disk hangs, nothing that needs it can progress, and no restart would help.
-    boolean diskWorks = writeStall.compareTo(DISK_STALLED) < 0;
+    boolean logWorks = writeStall.compareTo(DISK_STALLED) < 0;
+    // While a disk hangs, nothing that needs it can progress, and no restart would help.
+    boolean diskWorks = logWorks && dataDisk == null;
     Duration applyStall =
         apply.check(diskWorks && now.committed() > now.applied(), now.applied(), nanoTime);
+    boolean isShardStuck = diskWorks && groups.longestTime().compareTo(APPLY_STALLED) >= 0;
+    Duration shardStall = shard.check(isShardStuck, groups.longest(), nanoTime).plus(APPLY_STALLED);
     Duration absence = replica.check(diskWorks && now.ended(), 0, nanoTime);
     Duration silence = contact.check(now.contactMillis() > silentMillis, 0, nanoTime);
     Duration apart = unheard.check(now.unheardLeader() != null, 0, nanoTime);
+    NotReady why =
+        logWorks && dataDisk != null
+            ? new NotReady(HealthStatus.DISK_STALLED, dataDisk)
+            : notReady(now, writeStall, applyStall, silence, apart);
+    if (why == null && isShardStuck) {
+      why =
+          new NotReady(
+              "apply_stalled",
+              "shard "
+                  + groups.longest()
+                  + " has applied no committed entry for "
+                  + groups.longestTime().toSeconds()
+                  + " s; see the node's log");
+    }
     return new HealthStatus(
-        notReady(now, writeStall, applyStall, silence, apart), fatalCondition(applyStall, absence));
+        why,
+        fatalCondition(Collections.max(List.of(applyStall, shardStall)), absence),
+        diskWorks ? groups.message() : null);
   }
 
   private static @Nullable NotReady notReady(

@@ -10,9 +10,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A regular check of the node's health, which keeps the last status for callers. If the disk of a
- * leader hangs, it hands the leadership to another node. One thread calls {@link #tick}; any thread
- * may read the status.
+ * A regular check of the node's health, which keeps the last status for callers. If a disk of a
+ * leader hangs, or one of its replicas is stuck, it hands the leadership to another node. One
+ * thread calls {@link #tick}; any thread may read the status.
  */
 public final class HealthMonitor {
   /** The number of checks, in ten seconds, between two attempts to hand over the leadership. */
@@ -24,6 +24,11 @@ public final class HealthMonitor {
   private final BooleanSupplier isWriting;
   private final LongSupplier writes;
 
+  private final DiskProbe dataDisk;
+  private final GroupWatch groups;
+  private GroupWatch.Result progress = GroupWatch.Result.WELL;
+  private long ticks;
+  private int stuck; // consecutive checks with a stuck replica
   private int stalled; // consecutive checks with a stalled disk
   private volatile HealthStatus status = HealthStatus.WELL;
 
@@ -38,7 +43,10 @@ public final class HealthMonitor {
       ReplicaHost shards,
       Duration electionTimeout,
       BooleanSupplier isWriting,
-      LongSupplier writes) {
+      LongSupplier writes,
+      DiskProbe dataDisk) {
+    this.dataDisk = dataDisk;
+    this.groups = new GroupWatch(shards);
     this.replication = shards.first().replication();
     this.shards = shards;
     this.evaluator = new HealthEvaluator(electionTimeout);
@@ -48,13 +56,21 @@ public final class HealthMonitor {
 
   /** Checks the node. Called every {@link HealthEvaluator#PERIOD}. */
   public void tick() {
-    status = evaluator.evaluate(sample(), shards.nanoTime());
+    long now = shards.nanoTime();
+    if (ticks++ % 2 == 0) {
+      progress = groups.check(now);
+    }
+    status = evaluator.evaluate(sample(), dataDisk.problem(now), progress, now);
     boolean hangs = status.isDiskStalled();
     shards.all().forEach(group -> group.replication().diskStalled(hangs));
     stalled = hangs ? stalled + 1 : 0;
     if (stalled % YIELD_EVERY == 1) {
       // Its heartbeats continue, so no other node is elected, while all writes wait for its disk.
       shards.all().forEach(group -> group.replication().yieldLeadership("its disk hangs"));
+    }
+    stuck = hangs || progress.stuck().isEmpty() ? 0 : stuck + 1;
+    if (stuck % YIELD_EVERY == 1) {
+      progress.stuck().forEach(group -> group.replication().yieldLeadership("it applies nothing"));
     }
   }
 

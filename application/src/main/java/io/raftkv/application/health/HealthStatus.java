@@ -8,11 +8,20 @@ import org.jspecify.annotations.Nullable;
  *
  * @param notReady why the node should get no traffic; null if it should get traffic
  * @param fatalCondition why the node should be restarted; null if a restart would not help
+ * @param stalledGroups which groups make no progress here, and why; null if all do
  */
 public record HealthStatus(
-    NodeStatus.@Nullable NotReady notReady, NodeStatus.@Nullable FatalCondition fatalCondition) {
+    NodeStatus.@Nullable NotReady notReady,
+    NodeStatus.@Nullable FatalCondition fatalCondition,
+    @Nullable String stalledGroups) {
   /** The health of a node without any problem. */
   public static final HealthStatus WELL = new HealthStatus(null, null);
+
+  /** Creates the health of a node whose groups raise no alarm. */
+  public HealthStatus(
+      NodeStatus.@Nullable NotReady notReady, NodeStatus.@Nullable FatalCondition fatalCondition) {
+    this(notReady, fatalCondition, null);
+  }
 
   static final String DISK_STALLED = "disk_stalled";
   static final String CUT_OFF = "cut_off";
@@ -22,7 +31,7 @@ public record HealthStatus(
     return notReady != null && notReady.code().equals(CUT_OFF);
   }
 
-  /** Returns whether the log's disk is stalled. */
+  /** Returns whether a disk is stalled. */
   public boolean isDiskStalled() {
     return notReady != null && notReady.code().equals(DISK_STALLED);
   }

@@ -1,8 +1,15 @@
 package io.raftkv.application.health;
 
+import io.raftkv.application.api.admin.Alarm;
 import io.raftkv.application.api.admin.Cluster.Member;
 import io.raftkv.application.api.admin.Leadership;
+import io.raftkv.application.api.admin.NodeCondition;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,13 +18,23 @@ import org.jspecify.annotations.Nullable;
  * @param responding the names of those that do, with this node
  * @param silent the names of those that do not
  * @param leader the member that says that it leads; null if there is none
- * @param hung the names of those that respond, but say that their disk hangs
+ * @param unable those that respond but cannot vote, each with the cause
  */
 public record Quorum(
-    List<String> responding, List<String> silent, @Nullable String leader, List<String> hung) {
+    List<String> responding,
+    List<String> silent,
+    @Nullable String leader,
+    Map<String, String> unable) {
   /** Sorts the voters among the members. */
   public static Quorum of(List<Member> all) {
     List<Member> members = all.stream().filter(Member::voter).toList();
+    Map<String, String> unable = new TreeMap<>();
+    for (Member member : members) {
+      String cause = member.responds() ? inability(member) : null;
+      if (cause != null) {
+        unable.put(member.id(), cause);
+      }
+    }
     return new Quorum(
         members.stream().filter(Member::responds).map(Member::id).toList(),
         members.stream().filter(member -> !member.responds()).map(Member::id).toList(),
@@ -26,10 +43,24 @@ public record Quorum(
             .map(Member::id)
             .findFirst()
             .orElse(null),
-        members.stream()
-            .filter(member -> HealthStatus.DISK_STALLED.equals(member.unavailableReason()))
-            .map(Member::id)
-            .toList());
+        unable);
+  }
+
+  private static @Nullable String inability(Member member) {
+    NodeCondition condition = member.condition();
+    if (condition != null
+        && condition.alarms().stream()
+            .map(Alarm::code)
+            .anyMatch(AlarmCode.VOTE_WITHHELD.code()::equals)) {
+      return "the log is a copy or has lost its end (its /ready says what to do)";
+    }
+    return switch (Objects.requireNonNullElse(member.unavailableReason(), "")) {
+      case HealthStatus.DISK_STALLED -> "the disk hangs";
+      case "disk_full" -> "the disk is full";
+      case "log_stalled", "log_failed" -> "the log cannot be written";
+      case "diverged", "outdated", "removed" -> "the node is " + member.unavailableReason();
+      default -> null;
+    };
   }
 
   /** Returns whether enough members answer to elect a leader. */
@@ -46,10 +77,14 @@ public record Quorum(
     if (responding.isEmpty() && silent.isEmpty()) {
       return "this node does not know the members yet";
     }
-    if (isMajority() && responding.size() - hung.size() < needed()) {
+    if (isMajority() && responding.size() - unable.size() < needed()) {
+      Map<String, List<String>> byCause = new TreeMap<>();
+      unable.forEach(
+          (name, cause) -> byCause.computeIfAbsent(cause, _ -> new ArrayList<>()).add(name));
       return "an election needs the vote of "
-          + names(hung)
-          + ", where the disk hangs"
+          + byCause.entrySet().stream()
+              .map(cause -> names(cause.getValue()) + ", where " + cause.getKey())
+              .collect(Collectors.joining(", or of "))
           + (silent.isEmpty() ? "" : ", or of " + names(silent) + ", which cannot be reached");
     }
     if (leader != null) {

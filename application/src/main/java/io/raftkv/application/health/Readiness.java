@@ -103,9 +103,13 @@ public final class Readiness {
           yield byHealth; // the cause is this node's own: a vote, too, needs the disk
         }
         if (unavailable == Refusal.NO_LEADER) {
+          String cause = replication.withheldVote();
           yield because(
               NO_LEADER,
-              "no leader elected: " + Quorum.of(replication.cluster().lastReported()).text());
+              "no leader elected: "
+                  + (cause == null
+                      ? Quorum.of(replication.cluster().lastReported()).text()
+                      : cause));
         }
         if (unavailable != null) {
           NodeStatus.NotReady why = reason(unavailable);
@@ -136,6 +140,9 @@ public final class Readiness {
     }
     if (byHealth == null && readGate.hasCaughtUp() && !shards.first().givesDeadlines()) {
       return because("recovering", "the node is learning the store's time; wait");
+    }
+    if (byHealth == null && replication.isRegainingVote()) {
+      return because("catching_up", "the node is learning whether its log is complete; wait");
     }
     long lag =
         Math.max(leadership.commitIndex(), part.leaderCommitIndex()) - leadership.appliedIndex();

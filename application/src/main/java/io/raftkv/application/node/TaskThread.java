@@ -10,6 +10,7 @@ public enum TaskThread {
   HALVING,
   FILES,
   DATA_DISK,
+  DISK_PROBE,
   BACKUPS,
   ARCHIVE,
   KEYS,

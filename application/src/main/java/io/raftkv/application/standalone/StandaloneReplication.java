@@ -72,7 +72,14 @@ public final class StandaloneReplication implements Replication {
   public Participation participation() {
     long ahead = clock instanceof StoreClock own ? own.settledAheadMillis() : 0;
     return new Participation(
-        false, null, log.unavailableReason() == Refusal.LOG_FAILED, false, 0, 0, ahead, false);
+        false,
+        log.trouble(),
+        log.unavailableReason() == Refusal.LOG_FAILED,
+        false,
+        0,
+        0,
+        ahead,
+        false);
   }
 
   @Override

@@ -16,7 +16,7 @@ import java.util.Deque;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +44,7 @@ public final class HistoryCompactor {
   private final InstantSource clock;
   private final BooleanSupplier leads;
   private CompletableFuture<?> underWay = CompletableFuture.completedFuture(null);
-  private volatile Predicate<Duration> trustsAge = _ -> true;
+  private volatile @Nullable ToLongFunction<Duration> horizons;
   private ChangeHistory counted;
   private long evicted;
 
@@ -87,9 +87,9 @@ public final class HistoryCompactor {
     this.counted = state.history();
   }
 
-  /** Sets what says whether history that seems to have an age certainly has it. */
-  public void checkAges(Predicate<Duration> isCertain) {
-    trustsAge = isCertain;
+  /** Sets what returns the latest time that is certainly so long ago; negative if none is. */
+  public void useHorizon(ToLongFunction<Duration> horizon) {
+    horizons = horizon;
   }
 
   /**
@@ -101,7 +101,8 @@ public final class HistoryCompactor {
   public CompletableFuture<?> compact(Duration retention) {
     long published = state.view().revision();
     long now = clock.millis();
-    long horizon = trustsAge.test(retention) ? now - retention.toMillis() : -1;
+    ToLongFunction<Duration> certain = horizons;
+    long horizon = certain == null ? now - retention.toMillis() : certain.applyAsLong(retention);
     long slack = Math.min(retention.toMillis() / SLACK_SHARE, SLACK_MILLIS_MAX);
     long marked = updateMarks(new Mark(now, published), slack, horizon);
     noteEvictions();

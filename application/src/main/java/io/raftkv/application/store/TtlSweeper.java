@@ -1,6 +1,7 @@
 package io.raftkv.application.store;
 
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.clock.StoreClock;
 import io.raftkv.application.log.GroupCommit;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
@@ -9,6 +10,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * Proposes the removal of expired keys. A key is removed when the proposal is applied, never by a
@@ -25,7 +27,8 @@ public final class TtlSweeper {
 
   private final StateMachine stateMachine;
   private final GroupCommit groupCommit;
-  private final InstantSource clock;
+  private final DeadlineCorrection correction;
+  private volatile Supplier<StoreClock.Expiry> time;
   private final BooleanSupplier leads;
   private CompletableFuture<?> underWay = CompletableFuture.completedFuture(null);
 
@@ -41,8 +44,14 @@ public final class TtlSweeper {
       BooleanSupplier leads) {
     this.stateMachine = stateMachine;
     this.groupCommit = groupCommit;
-    this.clock = clock;
+    this.correction = new DeadlineCorrection(stateMachine, groupCommit);
+    this.time = () -> new StoreClock.Expiry(clock.millis());
     this.leads = leads;
+  }
+
+  /** Lets keys expire by a time that knows its own doubts, instead of by the clock. */
+  public void use(Supplier<StoreClock.Expiry> expiry) {
+    time = expiry;
   }
 
   /**
@@ -52,17 +61,26 @@ public final class TtlSweeper {
    * @return completes when every proposal has its outcome, or at once if there is none
    */
   public CompletableFuture<?> sweep() {
-    if (!underWay.isDone()) {
+    if (isIdle()) {
+      correction.forget();
       return underWay;
     }
-    underWay = propose();
+    StoreClock.Expiry now = time.get();
+    boolean isLeader = leads.getAsBoolean();
+    var _ = correction.note(now); // also while a proposal waits
+    if (underWay.isDone()) {
+      underWay = CompletableFuture.allOf(propose(), correction.propose(now.millis(), isLeader));
+    }
     return underWay;
+  }
+
+  private boolean isIdle() {
+    return stateMachine.deadlines().isEmpty() && !stateMachine.view().restored();
   }
 
   /** Proposes one command, and then more for as long as each is full. For any thread. */
   public CompletableFuture<?> propose() {
-    boolean isIdle = stateMachine.deadlines().isEmpty() && !stateMachine.view().restored();
-    if (isIdle || !leads.getAsBoolean()) {
+    if (isIdle() || !leads.getAsBoolean()) {
       return CompletableFuture.completedFuture(null);
     }
     // Copies of keys that move, and keys with an intent, cannot expire now. They must not fill the
@@ -71,7 +89,7 @@ public final class TtlSweeper {
         stateMachine
             .deadlines()
             .due(
-                clock.millis(),
+                correction.note(time.get()),
                 KEYS_PER_COMMAND,
                 BYTES_PER_COMMAND,
                 stateMachine.ownership()::isFree);

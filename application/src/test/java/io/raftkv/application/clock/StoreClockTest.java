@@ -2,6 +2,7 @@ package io.raftkv.application.clock;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
@@ -48,6 +49,15 @@ final class StoreClockTest {
       clock.startAfter(() -> log);
     }
 
+    /** Returns whether data may be deleted as soon as they seem to have this age. */
+    boolean vouchesFor(Duration age) {
+      return Math.abs(clock.millis() - age.toMillis() - clock.horizon(age)) <= 1;
+    }
+
+    long correctedMillis() {
+      return clock.expiry().corrections().stream().mapToLong(StoreClock.Correction::millis).sum();
+    }
+
     /** Returns how far the store's time is ahead of the true one. */
     long lead() {
       return clock.millis() - now;
@@ -78,10 +88,7 @@ final class StoreClockTest {
         running.forEach(
             (name, other) ->
                 one.clock.compare(
-                    name,
-                    one.clock.nanoTime(),
-                    other.clock.wallMillis(),
-                    other.clock.settledMillis()));
+                    name, one.clock.nanoTime(), other.clock.wallMillis(), other.clock.report()));
         one.clock.adjust();
       }
     }
@@ -106,7 +113,7 @@ final class StoreClockTest {
     assertEquals(0, alone.clock.aheadMillis());
     assertEquals(List.of(), alone.clock.otherMeanings(now - SECOND));
     run(SECOND);
-    assertTrue(alone.clock.vouchesFor(Duration.ofDays(1)));
+    assertTrue(alone.vouchesFor(Duration.ofDays(1)));
   }
 
   @ParameterizedTest
@@ -119,9 +126,12 @@ final class StoreClockTest {
     assertAllAhead(error);
 
     run(HOUR - SECOND);
-    assertFalse(alone.clock.vouchesFor(Duration.ofHours(1)));
+    assertEquals(
+        (double) (now + Math.min(0, error) - HOUR),
+        (double) alone.clock.horizon(Duration.ofHours(1)),
+        1);
     run(SECOND);
-    assertTrue(alone.clock.vouchesFor(Duration.ofHours(1)));
+    assertTrue(alone.vouchesFor(Duration.ofHours(1)));
   }
 
   @Test
@@ -145,7 +155,7 @@ final class StoreClockTest {
     run(SECOND);
     assertAllAhead(1_500);
     run(LASTING);
-    assertTrue(alone.clock.vouchesFor(Duration.ofDays(1)));
+    assertTrue(alone.vouchesFor(Duration.ofDays(1)));
   }
 
   @Test
@@ -161,6 +171,9 @@ final class StoreClockTest {
     log = 0;
     run(SECOND);
     assertEquals(0, right.clock.settledAheadMillis());
+    assertEquals(List.of("n2", "n3"), Objects.requireNonNull(wrong.clock.disagreement()).nodes());
+    start("n4", 0);
+    run(2 * SECOND);
     assertEquals((double) -HOUR, (double) wrong.clock.settledAheadMillis(), 1);
   }
 
@@ -178,10 +191,10 @@ final class StoreClockTest {
     Machine alone = start("n1", 0);
     run(LASTING);
     assertAllAhead(0);
-    assertFalse(alone.clock.vouchesFor(Duration.ofDays(1)));
-    assertTrue(alone.clock.vouchesFor(Duration.ofMinutes(1)));
+    assertFalse(alone.vouchesFor(Duration.ofDays(1)));
+    assertTrue(alone.vouchesFor(Duration.ofMinutes(1)));
     run(SECOND);
-    assertTrue(alone.clock.vouchesFor(Duration.ofDays(1)));
+    assertTrue(alone.vouchesFor(Duration.ofDays(1)));
   }
 
   @Test
@@ -191,7 +204,7 @@ final class StoreClockTest {
     alone.error = 0;
     for (long passed = 0; passed < 2 * LASTING; passed += SECOND) {
       run(SECOND);
-      assertFalse(alone.clock.vouchesFor(Duration.ofDays(1)));
+      assertTrue(alone.clock.horizon(Duration.ofDays(1)) <= now + 1 - DAY);
     }
     assertAllAhead(0);
   }
@@ -257,12 +270,14 @@ final class StoreClockTest {
     log = now + 2 * DAY; // an earlier start has had the same wrong clocks
     THREE.forEach(name -> start(name, 2 * DAY));
     run(LASTING - MINUTE);
-    running.values().forEach(one -> assertFalse(one.clock.vouchesFor(Duration.ofDays(1))));
+    running.values().forEach(one -> assertFalse(one.vouchesFor(Duration.ofDays(1))));
 
     THREE.forEach(name -> start(name, 0));
     run(2 * LASTING);
     assertAllAhead(0);
-    running.values().forEach(one -> assertFalse(one.clock.vouchesFor(Duration.ofDays(1))));
+    running
+        .values()
+        .forEach(one -> assertTrue(one.clock.horizon(Duration.ofDays(1)) <= now + 1 - DAY));
   }
 
   @Test
@@ -288,10 +303,10 @@ final class StoreClockTest {
     Machine first = start("n1", 0);
     run(SECOND);
     assertFalse(first.clock.settle());
-    assertFalse(first.clock.vouchesFor(Duration.ZERO));
+    assertFalse(first.vouchesFor(Duration.ZERO));
     start("n2", 0);
     run(SECOND);
-    assertEquals(StoreClock.UNKNOWN, first.clock.settledMillis());
+    assertEquals(StoreClock.UNKNOWN, first.clock.report().millis());
     log = now;
     assertTrue(first.clock.settle());
   }
@@ -338,8 +353,8 @@ final class StoreClockTest {
     long asked = clock.nanoTime();
     long shown = now;
     now += HOUR;
-    clock.compare("n2", asked, shown, shown);
-    clock.compare("n3", asked, shown, shown);
+    clock.compare("n2", asked, shown, new StoreClock.Report(shown, true, false));
+    clock.compare("n3", asked, shown, new StoreClock.Report(shown, true, false));
     clock.adjust();
     assertAllAhead(0);
   }
@@ -373,8 +388,89 @@ final class StoreClockTest {
     StoreClock clock = StoreClock.trusting("n1", () -> Instant.ofEpochMilli(now), () -> 0);
     now += TEN_YEARS;
     assertEquals(now, clock.millis());
-    assertTrue(clock.vouchesFor(Duration.ofDays(1)));
+    assertEquals(now - DAY, clock.horizon(Duration.ofDays(1)));
     now -= DAY;
     assertEquals(now, clock.millis());
+  }
+
+  @Test
+  void aTimeThatWasNeverConfirmedYieldsAtOnceAndEndsCredentialsByTheLaterClock() {
+    voters = THREE;
+    long issued = now - MINUTE;
+    now += 3 * HOUR;
+    Machine right = start("n1", 0);
+    start("n2", -3 * HOUR);
+    run(5 * SECOND);
+    assertAllAhead(-3 * HOUR);
+    assertEquals((double) now, (double) right.clock.latestMillis(issued), 1);
+    assertEquals(
+        right.clock.millis(), right.clock.latestMillis(right.clock.millis()), "a new login");
+    assertEquals(0, right.clock.settledAheadMillis(), "the right clock is not blamed");
+    assertEquals(List.of("n2"), Objects.requireNonNull(right.clock.disagreement()).nodes());
+
+    start("n3", 0);
+    run(2 * SECOND);
+
+    assertAllAhead(0);
+    assertEquals(3.0 * HOUR, (double) right.correctedMillis(), 2);
+    assertNull(right.clock.disagreement());
+  }
+
+  @Test
+  void aSilentMemberDoesNotSideWithAMachineThatWasPaused() {
+    startThree();
+    run(SECOND);
+    running.remove("n3");
+    Machine paused = machine("n2");
+    paused.lost = 40 * SECOND;
+    paused.error = -40 * SECOND;
+    run(50 * SECOND);
+
+    for (Machine one : running.values()) {
+      assertEquals(now - 40.0 * SECOND, (double) one.clock.expiry().millis(), 2);
+      assertEquals((double) now, (double) one.clock.latestMillis(0), 2);
+      assertEquals(
+          40.0, (double) Objects.requireNonNull(one.clock.disagreement()).size().toSeconds(), 1);
+    }
+    assertFalse(paused.clock.givesCredentials());
+
+    paused.error = 0;
+    run(2 * SECOND);
+    assertAllAhead(0);
+    running.values().forEach(one -> assertEquals(40_000.0, (double) one.correctedMillis(), 5));
+  }
+
+  @Test
+  void aMemberThatOnlyCatchesUpCorrectsNoDeadline() {
+    startThree();
+    run(SECOND);
+    machine("n2").lost = HOUR;
+    run(2 * SECOND);
+    running.values().forEach(one -> assertEquals(0, one.correctedMillis()));
+  }
+
+  @Test
+  void noKeyExpiresAfterAJumpOfTheMonotonicClockUntilAnotherMemberHasAnswered() {
+    startThree();
+    running.remove("n3");
+    Machine jumped = machine("n1");
+    jumped.lost = -HOUR;
+    jumped.error = HOUR;
+    assertEquals(StoreClock.UNKNOWN, jumped.clock.expiry().millis());
+    run(SECOND);
+    assertEquals((double) now, (double) jumped.clock.expiry().millis(), 2);
+  }
+
+  @Test
+  void aStepOfSecondsMakesOnlySecondsUncertain() {
+    Machine alone = start("n1", 0);
+    run(5 * HOUR);
+    alone.error = 3 * SECOND;
+    run(LASTING + MINUTE);
+
+    assertAllAhead(3 * SECOND);
+    assertEquals(now - 7.0 * DAY, (double) alone.clock.horizon(Duration.ofDays(7)), 1);
+    assertEquals(List.of(), alone.clock.otherMeanings(now - 5 * HOUR));
+    assertEquals(0, alone.correctedMillis());
   }
 }

@@ -25,6 +25,7 @@ final class AlarmRulesTest {
   private final Alarms alarms =
       new Alarms(() -> now, (level, _, text, _) -> lines.add(level + " " + text));
   private final AlarmRules rules = new AlarmRules(alarms, Duration.ofSeconds(1));
+  private final SettingsRule settings = new SettingsRule(alarms, _ -> List.of());
 
   private static StoreStatistics store(long megabytes) {
     return new StoreStatistics(
@@ -163,25 +164,26 @@ final class AlarmRulesTest {
 
   @Test
   void otherSecretIsReportedUnlessItIsBeingReplaced() {
-    rules.secrets(List.of("aa"), List.of(member("n2", true, "aa"), member("n3", true, "bb", "aa")));
+    settings.evaluate(
+        List.of("aa"), List.of(member("n2", true, "aa"), member("n3", true, "bb", "aa")), 0);
     assertEquals("jwt_secret_differs", codes());
     assertTrue(message().startsWith("this node has another auth.jwt_secret than n3"), message());
-    rules.secrets(List.of("aa"), List.of(member("n2", true, "aa"), member("n3", false)));
+    settings.evaluate(List.of("aa"), List.of(member("n2", true, "aa"), member("n3", false)), 0);
     assertEquals("jwt_secret_differs", codes(), "n3 still has it when it is back");
-    rules.secrets(List.of("aa", "bb"), List.of(member("n3", true, "bb", "aa")));
+    settings.evaluate(List.of("aa", "bb"), List.of(member("n3", true, "bb", "aa")), 0);
     assertEquals("", codes(), "each accepts the other's tokens");
-    rules.secrets(List.of("aa"), List.of(member("n2", false), member("n3", true)));
+    settings.evaluate(List.of("aa"), List.of(member("n2", false), member("n3", true)), 0);
     assertEquals("", codes(), "an older version has no marks");
   }
 
   @Test
   void certificateDiskAndConnectionsAreEvaluated() {
     Instant ends = BEGIN.plus(Duration.ofDays(29));
-    rules.certificate(ends, BEGIN);
+    rules.certificate("the certificate", ends, BEGIN);
     assertEquals("certificate_expiring", codes());
-    rules.certificate(ends, ends);
+    rules.certificate("the certificate", ends, ends);
     assertEquals("certificate_expired", codes());
-    rules.certificate(ends.plus(Duration.ofDays(90)), ends);
+    rules.certificate("the certificate", ends.plus(Duration.ofDays(90)), ends);
     rules.disk(-1, -1);
     assertEquals("", codes());
     rules.disk(10, 100);
@@ -198,11 +200,12 @@ final class AlarmRulesTest {
 
   @Test
   void nodesAgreeIfEachAcceptsTheTokensOfTheOther() {
-    assertTrue(AlarmRules.secretsAgree(List.of("a"), List.of("a", "b")));
-    assertTrue(AlarmRules.secretsAgree(List.of("b", "a"), List.of("a", "b")));
-    assertFalse(AlarmRules.secretsAgree(List.of("a"), List.of("b", "a")));
-    assertFalse(AlarmRules.secretsAgree(List.of("a"), List.of("b")));
-    assertTrue(AlarmRules.secretsAgree(List.of("a"), List.of()), "the other checks no credentials");
+    assertTrue(SettingsRule.secretsAgree(List.of("a"), List.of("a", "b")));
+    assertTrue(SettingsRule.secretsAgree(List.of("b", "a"), List.of("a", "b")));
+    assertFalse(SettingsRule.secretsAgree(List.of("a"), List.of("b", "a")));
+    assertFalse(SettingsRule.secretsAgree(List.of("a"), List.of("b")));
+    assertTrue(
+        SettingsRule.secretsAgree(List.of("a"), List.of()), "the other checks no credentials");
   }
 
   @Test

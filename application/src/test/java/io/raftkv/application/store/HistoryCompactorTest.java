@@ -88,9 +88,9 @@ final class HistoryCompactorTest {
   void historyOfAnUncertainAgeStays() {
     write(10);
     seconds += 1_000_000;
-    compactor.checkAges(_ -> false);
+    compactor.useHorizon(_ -> -1);
     assertFalse(compacts());
-    compactor.checkAges(RETENTION::equals);
+    compactor.useHorizon(age -> seconds * 1_000 - age.toMillis());
     assertTrue(compacts());
   }
 

@@ -3,11 +3,12 @@ package io.raftkv.bootstrap.metrics;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
-import io.raftkv.application.archive.Archiver;
+import io.raftkv.application.api.admin.Backups;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The metrics of backups: the age of the newest one, and the results of this node's. */
@@ -67,13 +68,21 @@ public final class BackupMeters {
             .register(registry);
   }
 
-  /** Registers the metric of the continuous backup. */
-  public static void bindContinuous(MeterRegistry registry, Archiver archiver) {
+  /**
+   * Registers the metric of the continuous backup.
+   *
+   * @param unattendedMillis returns for how long no leader has been writing it
+   */
+  public static void bindContinuous(
+      MeterRegistry registry, Backups backups, LongSupplier unattendedMillis) {
     Series series = new Series(registry);
     series.gauge(
         "raftkv_backup_lag_seconds",
-        "how far the continuous backup is behind; 0 unless this node leads",
-        () -> archiver.progress().lagMillis() / 1e3);
+        "how far the continuous backup is behind; 0 at a follower whose leader writes it",
+        () -> {
+          Backups.Continuous own = backups.state().continuous();
+          return Math.max(own == null ? 0 : own.lagMillis(), unattendedMillis.getAsLong()) / 1e3;
+        });
   }
 
   private synchronized double ageSeconds() {

@@ -1,27 +1,32 @@
 package io.raftkv.bootstrap.node;
 
+import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.admin.Backups;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.Cluster.Member;
 import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.api.admin.StoreStatistics;
-import io.raftkv.application.api.auth.AccessControl;
+import io.raftkv.application.clock.StoreClock;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.health.AlarmRules;
 import io.raftkv.application.health.Alarms;
+import io.raftkv.application.health.BackupRule;
 import io.raftkv.application.health.HealthMonitor;
+import io.raftkv.application.health.SettingsRule;
 import io.raftkv.application.health.SlowNodeRule;
 import io.raftkv.application.port.Environment;
 import io.raftkv.application.port.log.Replication;
 import io.raftkv.application.shard.host.ReplicaHost;
 import io.raftkv.application.shard.routing.ShardedStatistics;
-import io.raftkv.bootstrap.access.SecretFingerprints;
+import io.raftkv.bootstrap.config.BackupSettings;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.HeapBudget;
 import io.raftkv.bootstrap.config.MemberSettings;
 import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.config.SharedSettings;
 import io.raftkv.bootstrap.config.StoreBudget;
 import io.raftkv.bootstrap.health.DelayMeter;
 import io.raftkv.bootstrap.health.DiskLatency;
@@ -37,8 +42,8 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -49,11 +54,13 @@ import org.jspecify.annotations.Nullable;
  */
 @Singleton
 final class AlarmMonitor {
-  private final List<String> secrets;
+  private final ReportedSettings settings;
   private final LeaderPreference leaderPreference;
   private final StoreBudget budget;
   private final HeapBudget heap;
-  private final AccessControl access;
+  private final Backups backupState;
+  private final StoreClock time;
+  private final NodeState state;
   private final LatestCondition condition;
   private final ReplicaHost groups;
   private final Cluster cluster;
@@ -69,16 +76,21 @@ final class AlarmMonitor {
   private final boolean ownsLog;
   private final Alarms alarms;
   private final AlarmRules rules;
-  private volatile List<String> secretFingerprints = List.of();
+  private final SettingsRule settingsRule;
+  private final BackupRule backupRule;
+  private final long startedNanos = System.nanoTime();
   private volatile @Nullable DiskMeters room;
-  private boolean fingerprinted;
 
   @Inject
   AlarmMonitor(
       Configuration configuration,
       NodeValues values,
       HeapBudget heap,
-      AccessControl access,
+      ReportedSettings settings,
+      Backups backupState,
+      StoreClock time,
+      NodeState state,
+      MeterRegistry registry,
       LatestCondition condition,
       ReplicaHost groups,
       Cluster cluster,
@@ -91,12 +103,14 @@ final class AlarmMonitor {
       DiskLatency disk,
       Environment environment,
       Node.Jvm jvm) {
-    this.secrets = configuration.value(Settings.JWT_SECRET);
+    this.settings = settings;
     this.leaderPreference =
         LeaderPreference.ofCode(configuration.value(MemberSettings.LEADER_PREFERENCE));
     this.budget = values.budget();
     this.heap = heap;
-    this.access = access;
+    this.backupState = backupState;
+    this.time = time;
+    this.state = state;
     this.condition = condition;
     this.groups = groups;
     this.cluster = cluster;
@@ -112,6 +126,15 @@ final class AlarmMonitor {
     this.ownsLog = jvm == Node.Jvm.OWN;
     this.alarms = new Alarms(clock, new Log4jServerLog());
     this.rules = new AlarmRules(alarms, configuration.electionTimeout());
+    this.settingsRule = new SettingsRule(alarms, SharedSettings::differences);
+    this.backupRule =
+        new BackupRule(
+            alarms,
+            configuration.value(BackupSettings.EVERY),
+            ReportedSettings::lacksContinuousBackup);
+    if (configuration.value(BackupSettings.CONTINUOUS)) {
+      BackupMeters.bindContinuous(registry, backupState, backupRule::unattendedMillis);
+    }
     replication.reportLostWrites(this::lostWrites);
   }
 
@@ -151,12 +174,16 @@ final class AlarmMonitor {
     rules.disk(freeBytes, disk == null || freeBytes < 0 ? -1 : disk.sizeBytes());
     rules.diskFull(groups.first().isDiskFull());
     rules.connections(connections.alarm());
-    tls.expiresAt().ifPresent(end -> rules.certificate(end, clock.instant()));
+    tls.expiry().ifPresent(end -> rules.certificate(end.what(), end.at(), clock.instant()));
     rules.masterKey(encryption.problem());
     rules.health(health.status());
     checkLogs();
     rules.logOutput(ownsLog ? LogSetup.blockedFor() : Duration.ZERO);
-    boolean isSlow = compare();
+    boolean avoidsLeading = compare();
+    rules.service(
+        state.status().notReady(),
+        replication.participation().trouble() != null,
+        System.nanoTime());
     NodeCondition evaluated =
         new NodeCondition(
             cluster.leadership().term(),
@@ -168,11 +195,12 @@ final class AlarmMonitor {
             statistics.appliedIndex(),
             statistics.stateHash(),
             List.of(),
-            secretFingerprints,
-            isSlow ? LeaderPreference.AVOID : leaderPreference,
+            settings.tokenFingerprints(),
+            avoidsLeading ? LeaderPreference.AVOID : leaderPreference,
             statistics.limitBytes(),
             NodeVersion.commit(),
-            slowness.delayMillis());
+            slowness.delayMillis(),
+            settings.settings());
     publish(() -> evaluated);
     if (disarm != null) {
       disarm.complete(null);
@@ -192,26 +220,37 @@ final class AlarmMonitor {
         System.nanoTime());
   }
 
-  /** Compares the node with the other members, and returns whether it is slow. */
+  /** Compares the node with the other members, and returns whether it should not lead. */
   private boolean compare() {
     Refusal unavailableReason = replication.log().unavailableReason();
     // A node that was removed, or is out of service, knows nothing about the others.
     boolean takesPart = unavailableReason == null || unavailableReason == Refusal.NO_LEADER;
     List<Member> members = takesPart ? cluster.lastReported() : List.of();
     rules.members(unavailableReason == null, members, System.nanoTime());
-    rules.secrets(secretFingerprints, members);
+    settings.update(cluster.id(), Duration.ofNanos(System.nanoTime() - startedNanos));
+    settingsRule.evaluate(settings.tokenFingerprints(), members, System.nanoTime());
+    backupRule.evaluate(
+        backupState.state(), cluster.leadership().isLeader(), members, System.nanoTime());
+    rules.clocks(time.disagreement(), System.nanoTime());
+    rules.duplicates(cluster.duplicates());
+    rules.vote(withheldVote());
     Replication.Participation part = replication.participation();
     rules.comparison(part.mismatches(), part.clockAheadMillis());
-    UUID clusterId = cluster.id();
-    if (!fingerprinted && clusterId != null && !secrets.isEmpty() && access.hasAccounts()) {
-      fingerprinted = true;
-      var _ =
-          CompletableFuture.supplyAsync(() -> SecretFingerprints.of(secrets, clusterId))
-              .thenAccept(fingerprints -> secretFingerprints = fingerprints);
-    }
     String slow =
         slowness.evaluate(members.size() > 1 ? delays.poll() : null, members, System.nanoTime());
     rules.slowness(slow);
-    return slow != null;
+    return slow != null || settings.omitsBackupOf(members);
+  }
+
+  /** Returns why the node gives no vote in a group that lacks a leader; null if there is none. */
+  private @Nullable String withheldVote() {
+    return groups.all().stream()
+        .map(Group::replication)
+        .filter(
+            one -> one.withheldVote() != null && one.log().unavailableReason() == Refusal.NO_LEADER)
+        .map(Replication::withheldVote)
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(null);
   }
 }

@@ -17,6 +17,7 @@ import io.raftkv.adapters.storage.directory.ConversionMark;
 import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.adapters.storage.directory.Plan;
 import io.raftkv.adapters.storage.directory.Purpose;
+import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.member.MemberSnapshots;
 import io.raftkv.adapters.storage.value.GroupValues;
 import io.raftkv.adapters.storage.wal.WalOptions;
@@ -65,6 +66,7 @@ import io.raftkv.bootstrap.metrics.RaftMeters;
 import io.raftkv.bootstrap.metrics.ValueMeters;
 import io.raftkv.bootstrap.metrics.WalMeters;
 import io.raftkv.bootstrap.metrics.WatchMeters;
+import io.raftkv.bootstrap.problem.IoReason;
 import io.raftkv.bootstrap.startup.HeapGuard;
 import io.raftkv.bootstrap.tls.CallerAddresses;
 import io.raftkv.bootstrap.tls.NodeCertificates;
@@ -87,6 +89,8 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,6 +99,8 @@ import org.jspecify.annotations.Nullable;
  */
 @Singleton
 public final class GroupFactory implements ReplicaFactory, AutoCloseable {
+  private static final Logger LOG = LogManager.getLogger(GroupFactory.class);
+
   /** The largest number of writes that wait for the log. Beyond it, callers are refused at once. */
   private static final int QUEUE_COMMANDS_MAX = 20_000;
 
@@ -523,6 +529,20 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
     return inCluster ? network().debugTransport() : null;
   }
 
+  /** Records outside the folder of the log that a standalone server has one. Blocks. */
+  void started() {
+    Path data = directory.path();
+    try {
+      if (!inCluster
+          && !directory.has(DataDirectory.HAS_LOG)
+          && DataDirectory.read(data).hasLogFiles()) {
+        NioFolder.mark(data.resolve(DataDirectory.HAS_LOG));
+      }
+    } catch (IOException e) { // a server with a full disk must still start
+      LOG.warn("the next start cannot notice a missing log: {}", IoReason.of(e));
+    }
+  }
+
   private PeerNetwork network() {
     PeerNetwork known = network;
     if (known == null) {
@@ -533,6 +553,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
               peerOptions.network(
                   callers, () -> security.get().reported(), limitOf(Buffer.ENTRIES)),
               condition::latest);
+      known.checkJoinsWith(settings -> security.get().joinRefusal(settings));
       known.setOrigin(directory.mark().origin());
       connections.add("peer", known.peers());
       network = known;

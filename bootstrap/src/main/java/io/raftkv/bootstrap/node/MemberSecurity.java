@@ -191,6 +191,14 @@ public final class MemberSecurity implements SecurityGate {
     }
   }
 
+  /** Returns why this new node must not join a member with these settings; null if it may. */
+  synchronized @Nullable String joinRefusal(List<String> settings) {
+    expected.addAll(settings);
+    findMissing();
+    Problem found = problem;
+    return found == null ? null : found.message();
+  }
+
   private static long voters(List<Cluster.Member> members) {
     return members.stream().filter(Cluster.Member::voter).count();
   }

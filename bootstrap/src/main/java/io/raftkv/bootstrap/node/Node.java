@@ -151,6 +151,7 @@ public final class Node implements LocalServer {
         case LogStart.Ready ready -> {
           encryption.started(!configuration.value(Settings.RAFT_ENABLED));
           values.started();
+          groups.started();
           security.save();
           tasks.prepare();
           serve(ready, began);

@@ -49,11 +49,11 @@ final class NodeMeters implements AutoCloseable {
         NodeVersion.current(),
         "commit",
         NodeVersion.commit());
-    if (tls.expiresAt().isPresent()) {
+    if (tls.expiry().isPresent()) {
       series.gauge(
           "raftkv_tls_certificate_expiry_timestamp_seconds",
           "the Unix time at which the certificate in use expires",
-          () -> tls.expiresAt().orElseThrow().getEpochSecond());
+          () -> tls.expiry().orElseThrow().at().getEpochSecond());
     }
     jvm = new JvmMeters(series.registry());
   }

@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.adapters.storage.value.ValueScrubber;
 import io.raftkv.application.archive.Archiver;
 import io.raftkv.application.group.Group;
+import io.raftkv.application.health.DiskProbe;
 import io.raftkv.application.health.HealthEvaluator;
 import io.raftkv.application.health.HealthMonitor;
 import io.raftkv.application.node.NodeTasks;
@@ -63,6 +64,7 @@ final class PeriodicTasks {
   private final HealthMonitor health;
   private final AlarmMonitor alarms;
   private final DiskMonitor disk;
+  private final DiskProbe dataDisk;
   private final Endpoints endpoints;
   private final NodeCertificates tls;
   private final NodeEncryption encryption;
@@ -82,6 +84,7 @@ final class PeriodicTasks {
       HealthMonitor health,
       AlarmMonitor alarms,
       DiskMonitor disk,
+      DiskProbe dataDisk,
       Endpoints endpoints,
       NodeCertificates tls,
       NodeEncryption encryption,
@@ -96,6 +99,7 @@ final class PeriodicTasks {
     this.health = health;
     this.alarms = alarms;
     this.disk = disk;
+    this.dataDisk = dataDisk;
     this.endpoints = endpoints;
     this.tls = tls;
     this.encryption = encryption;
@@ -141,6 +145,7 @@ final class PeriodicTasks {
       every(ShardMaintenance.PLANNING, TaskThread.PLANNING, shardMonitor::tick);
     }
     every(MAINTENANCE, this::checkSecurity);
+    every(DiskProbe.PERIOD, TaskThread.DISK_PROBE, dataDisk::run);
     if (encryption.isRewritten()) {
       every(CATCH_UP, TaskThread.KEYS, this::finishRewrite);
     }

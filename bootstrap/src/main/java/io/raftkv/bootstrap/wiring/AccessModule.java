@@ -169,7 +169,7 @@ final class AccessModule {
         new AuthStatePropagator(shards)::propagateToAll,
         audit,
         clock,
-        first::knowsTime);
+        first::givesCredentials);
   }
 
   @Provides

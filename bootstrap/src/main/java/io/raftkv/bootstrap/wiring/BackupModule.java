@@ -118,7 +118,7 @@ final class BackupModule {
                     new ChangeLogCodec(),
                     configuration.value(BackupSettings.CONTINUOUS_WINDOW),
                     clock,
-                    clock::vouchesFor));
+                    clock::horizon));
   }
 
   @Provides
@@ -128,7 +128,6 @@ final class BackupModule {
       DataKeys keys,
       ReplicaHost groups,
       Cluster cluster,
-      MeterRegistry registry,
       Optional<ArchiveCatalog> catalog,
       Optional<BackupSchedule> schedule) {
     if (catalog.isEmpty() || schedule.isEmpty()) {
@@ -147,7 +146,6 @@ final class BackupModule {
             groups.environment(),
             new Log4jServerLog(),
             IoReason::of);
-    BackupMeters.bindContinuous(registry, archiver);
     return Optional.of(archiver);
   }
 

@@ -14,6 +14,9 @@ public record CommandBatch(long proposedAtMillis, List<Command> commands) {
   /** The largest difference between the clocks of a store's nodes that is treated as normal. */
   public static final long CLOCKS_APART_MILLIS = 300_000;
 
+  /** The lag from which the leader takes a batch's time for that of a clock that stood still. */
+  public static final long LATE_MILLIS = 5_000;
+
   public CommandBatch {
     commands = List.copyOf(commands);
     if (commands.isEmpty()) {
@@ -27,15 +30,20 @@ public record CommandBatch(long proposedAtMillis, List<Command> commands) {
    *
    * <p>A time ahead of the leader's clock is replaced by the leader's time. If the two clocks
    * differ by {@link #CLOCKS_APART_MILLIS} or more, the proposer's clock is wrong. Then all times
-   * in the commands are shifted by the difference, so that each time to live keeps its length.
+   * in the commands are shifted by the difference, so that each time to live keeps its length. That
+   * also holds for a time that is {@link #LATE_MILLIS} behind: the proposer's machine may have been
+   * paused, and cannot know that yet.
    *
    * @param leaderMillis the leader's clock, in milliseconds since the epoch
    */
   public CommandBatch withLeaderTime(long leaderMillis) {
-    if (proposedAtMillis > leaderMillis - CLOCKS_APART_MILLIS && proposedAtMillis <= leaderMillis) {
+    if (proposedAtMillis > leaderMillis - LATE_MILLIS && proposedAtMillis <= leaderMillis) {
       return this;
     }
-    ClockCorrection correction = ClockCorrection.between(proposedAtMillis, leaderMillis);
+    ClockCorrection correction =
+        proposedAtMillis < leaderMillis
+            ? new ClockCorrection(leaderMillis - Math.max(0, proposedAtMillis))
+            : ClockCorrection.between(proposedAtMillis, leaderMillis);
     return new CommandBatch(
         leaderMillis, correction.millis() == 0 ? commands : correction.correct(commands));
   }

@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The keys that have a deadline. The apply thread writes while any number of threads read. */
@@ -23,7 +24,8 @@ public final class DeadlineIndex {
   @DomainOnly
   public DeadlineIndex() {}
 
-  private record Deadline(long atMillis, long revision, Key key) {
+  /** The deadline of a key, and the revision that has set it. */
+  public record Deadline(long atMillis, long revision, Key key) {
     boolean isOf(@Nullable VersionedValue version) {
       return version != null
           && version.deadlineMillis() == atMillis
@@ -66,6 +68,13 @@ public final class DeadlineIndex {
       }
     }
     return due;
+  }
+
+  /** Returns the deadlines that follow the given one, in order; all of them for null. */
+  public Stream<Deadline> after(@Nullable Deadline last) {
+    KeySpace keys = authority;
+    return (last == null ? deadlines : deadlines.tailSet(last, false))
+        .stream().filter(deadline -> keys == null || deadline.isOf(keys.newest(deadline.key())));
   }
 
   @DomainOnly

@@ -30,10 +30,16 @@ final class CommandBatchTest {
 
   @Test
   void keepsATimeSlightlyBehindTheLeadersClock() {
-    for (long behind : List.of(0L, 1L, 4 * MINUTE)) {
+    for (long behind : List.of(0L, 1L, CommandBatch.LATE_MILLIS - 1)) {
       CommandBatch batch = new CommandBatch(NOW - behind, List.of(put(NOW + 5)));
       assertSame(batch, batch.withLeaderTime(NOW));
     }
+  }
+
+  @Test
+  void keepsTheTimeToLiveThatAPausedMachineHasGiven() {
+    CommandBatch batch = new CommandBatch(NOW - 40_000, List.of(put(NOW - 10_000)));
+    assertEquals(new CommandBatch(NOW, List.of(put(NOW + 30_000))), batch.withLeaderTime(NOW));
   }
 
   @Test

@@ -12,9 +12,11 @@ import io.raftkv.adapters.raft.replica.Members;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Leadership;
+import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.clock.StoreClock;
 import java.util.List;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** Builds the {@link PeerStatus} reports that this node sends to the other nodes. Thread-safe. */
 public final class LocalStatus {
@@ -70,9 +72,9 @@ public final class LocalStatus {
         samples,
         clock.wallMillis(),
         info == null || logIsBusy ? -1 : info.lastTerm(), // the end is not up to date then
-        network.condition(),
+        condition(),
         securitySettings(),
-        clock.settledMillis());
+        clock.report());
   }
 
   /**
@@ -101,7 +103,7 @@ public final class LocalStatus {
         -1,
         null,
         securitySettings(),
-        clock.settledMillis());
+        clock.report());
   }
 
   String unavailableReason() {
@@ -113,6 +115,12 @@ public final class LocalStatus {
       return ServingState.code(Refusal.SHUTTING_DOWN);
     }
     return serving.isDiskStalled() ? DISK_STALLED : "";
+  }
+
+  /** Leaves out the settings for a shard, since nodes compare them only in the first group. */
+  private @Nullable NodeCondition condition() {
+    NodeCondition own = network.condition();
+    return own == null || identity.isInFirstGroup() ? own : own.withSettings(null);
   }
 
   /** Returns none for a shard, since nodes compare them only in the first group. */

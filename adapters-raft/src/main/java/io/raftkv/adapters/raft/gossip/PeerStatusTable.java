@@ -25,6 +25,9 @@ public final class PeerStatusTable {
   private final LongSupplier nanoTime;
   private volatile long skippedNanos;
 
+  /** The last report of each node that had another address than the report after it. */
+  private final ConcurrentMap<String, Received> replaced = new ConcurrentHashMap<>();
+
   private record Received(PeerStatus report, long atNanos, long sinceNanos) {}
 
   public PeerStatusTable() {
@@ -45,6 +48,9 @@ public final class PeerStatusTable {
   void add(PeerStatus report) {
     long now = nanoTime.getAsLong();
     Received last = recent(report.nodeId()) == null ? null : received.get(report.nodeId());
+    if (last != null && !last.report().address().equals(report.address())) {
+      replaced.put(report.nodeId(), last);
+    }
     received.put(
         report.nodeId(), new Received(report, now, last == null ? now : last.sinceNanos()));
   }
@@ -62,6 +68,7 @@ public final class PeerStatusTable {
 
   void forget(String nodeId) {
     received.remove(nodeId);
+    replaced.remove(nodeId);
   }
 
   /** Returns the last report of the node, however old; null if there is none. */
@@ -76,6 +83,23 @@ public final class PeerStatusTable {
     long now = nanoTime.getAsLong();
     long ageMax = RECENT.toNanos() * (now - skippedNanos < RECENT.toNanos() ? 2 : 1);
     return last == null || now - last.atNanos() > ageMax ? null : last.report();
+  }
+
+  /**
+   * Returns an address besides the given one that a recent report under this name has; null if
+   * there is none. The reports of two servers with one name replace each other.
+   */
+  public @Nullable String otherAddress(String nodeId, String known) {
+    PeerStatus newest = recent(nodeId);
+    if (newest != null && !newest.address().equals(known)) {
+      return newest.address();
+    }
+    Received former = replaced.get(nodeId);
+    return former != null
+            && nanoTime.getAsLong() - former.atNanos() <= RECENT.toNanos()
+            && !former.report().address().equals(known)
+        ? former.report().address()
+        : null;
   }
 
   /** Returns whether the node has missed a report, or says that it is slow or its disk is sick. */

@@ -1,6 +1,7 @@
 package io.raftkv.adapters.raft.gossip;
 
 import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.Duplicates;
 import io.raftkv.adapters.raft.group.JoinState;
 import io.raftkv.adapters.raft.group.RaftThreads;
 import io.raftkv.adapters.raft.group.ServingState;
@@ -47,6 +48,7 @@ public final class StatusGossip {
   private static final String REMOVED = "removed";
   private static final String OTHER_CLUSTER = "other_cluster";
   private static final String LOST_DATA = "lost_data";
+  private static final String DUPLICATE = "duplicate";
 
   private final LocalIdentity identity;
   private final JoinState joinState;
@@ -58,6 +60,7 @@ public final class StatusGossip {
   private final DivergenceDetector divergence;
   private final RaftThreads threads;
   private final StoreClock clock;
+  private final Duplicates duplicates;
   private final IdleRounds idleRounds;
 
   /**
@@ -87,7 +90,9 @@ public final class StatusGossip {
       PeerStatusTable reports,
       DivergenceDetector divergence,
       RaftThreads threads,
-      StoreClock clock) {
+      StoreClock clock,
+      Duplicates duplicates) {
+    this.duplicates = duplicates;
     this.identity = identity;
     this.joinState = joinState;
     this.serving = serving;
@@ -182,11 +187,18 @@ public final class StatusGossip {
    * Blocks.
    */
   public boolean isAt(String nodeId, String address) {
+    return memberAt(nodeId, address) != null;
+  }
+
+  /** Returns the report by which {@link #isAt} holds; null if it does not. Blocks. */
+  public @Nullable PeerStatus memberAt(String nodeId, String address) {
     PeerStatus report = reportAt(address);
     return report != null
-        && report.nodeId().equals(nodeId)
-        && Objects.equals(report.clusterId(), identity.clusterId())
-        && !hasLostData(report);
+            && report.nodeId().equals(nodeId)
+            && Objects.equals(report.clusterId(), identity.clusterId())
+            && !hasLostData(report)
+        ? report
+        : null;
   }
 
   private PeerMessage statusRequest() {
@@ -227,7 +239,7 @@ public final class StatusGossip {
             }
             foreign.remove(nodeId);
             if (identity.isInFirstGroup() && report.nodeId().equals(nodeId)) {
-              clock.compare(nodeId, askedNanos, report.clockMillis(), report.storeMillis());
+              clock.compare(nodeId, askedNanos, report.clockMillis(), report.storeTime());
               var _ = clock.settle();
             }
             if (hasLostData(report)) {
@@ -276,8 +288,11 @@ public final class StatusGossip {
     } else if (!caller.isForeign() && showsOldCopy(report)) {
       leaveAsOldCopy();
     }
-    if (identity.member() == null && isExpectedByUnlisted(report)) {
-      joinState.setExpectedBy(report.nodeId());
+    if (identity.member() == null) {
+      joinState.noteCaller(report.securitySettings());
+      if (isExpectedByUnlisted(report)) {
+        joinState.setExpectedBy(report.nodeId());
+      }
     }
     String rejectionReason = rejectionReasonFor(report, caller);
     if (rejectionReason.isEmpty()) {
@@ -413,6 +428,16 @@ public final class StatusGossip {
           + " has lost the data that the cluster expects it to have; remove it from the cluster,"
           + " then let it join again (raft.join_addr)";
     }
+    if (identity.isInFirstGroup() && duplicates.contains(report.nodeId(), report.address())) {
+      duplicates.add(report.nodeId(), report.address()); // an earlier version goes on calling
+      return DUPLICATE
+          + ": the member "
+          + report.nodeId()
+          + " runs at "
+          + current.members().address(report.nodeId())
+          + ", so this server has a copy of its files, and stays out; to use the copy for a test,"
+          + " make it a cluster of its own with raftkv recover --force-new-cluster";
+    }
     ReplicaInfo info = current.info();
     boolean removed =
         report.joined()
@@ -504,6 +529,12 @@ public final class StatusGossip {
     switch (code) {
       case REMOVED -> threads.work(this::leaveCluster);
       case LOST_DATA -> serving.stop(Refusal.REMOVED, rejectionReason);
+      case DUPLICATE ->
+          threads.work(
+              () -> {
+                changeMember(Member::markedRemoved);
+                serving.stop(Refusal.REMOVED, rejectionReason);
+              });
       default -> {
         if (!rejectionReason.equals(
             rejectionReasons.put(by, rejectionReason))) { // once, not every second

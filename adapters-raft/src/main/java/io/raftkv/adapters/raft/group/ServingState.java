@@ -13,6 +13,7 @@ public final class ServingState {
   private final String group;
   private volatile @Nullable UnavailableReason unavailableReason;
   private volatile @Nullable String awaited;
+  private volatile @Nullable String withheldVote;
   private volatile boolean installing;
   private volatile boolean diskStalled;
   private volatile boolean closed;
@@ -87,6 +88,16 @@ public final class ServingState {
   /** Returns what the start waits for; null if it does not wait for other nodes. */
   public @Nullable String awaited() {
     return awaited;
+  }
+
+  /** Notes why the node gives no vote, in words for people; null if it does. */
+  public void withholdsVote(@Nullable String why) {
+    withheldVote = why;
+  }
+
+  /** Returns why the node gives no vote; null if it does. */
+  public @Nullable String withheldVote() {
+    return withheldVote;
   }
 
   /** Notes whether a snapshot of another node is about to replace the state. */

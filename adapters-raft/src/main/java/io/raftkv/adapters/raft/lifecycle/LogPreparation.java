@@ -8,6 +8,7 @@ import io.raftkv.adapters.raft.log.StoredLog;
 import io.raftkv.application.port.Stored;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
@@ -25,6 +26,9 @@ final class LogPreparation {
   static long run(StartCheck.Decision.Resume plan, long covered) throws IOException {
     StoredLog log = plan.log();
     report(plan);
+    for (Path file : LogScan.removeLeftovers(log.folder())) {
+      LOG.warn("removed {}, a leftover of an earlier copy: other files have its entries", file);
+    }
     if (log.replacedDamage() != null) {
       LOG.error("{}; removing the segments that the snapshot has replaced", log.replacedDamage());
       LogScan.removeUpTo(log.folder(), covered);

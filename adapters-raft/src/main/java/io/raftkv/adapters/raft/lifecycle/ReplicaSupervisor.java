@@ -240,6 +240,11 @@ public final class ReplicaSupervisor {
       stall.begin(System.nanoTime()); // a new replica would hang as well
       return;
     }
+    Path log = options.logFolder(member.clusterId());
+    if (current.get() != null && !member.pending() && Files.notExists(log)) {
+      serving.logFailed(log + " has vanished; mount its disk, or bring the folder back");
+      return;
+    }
     if (usableBytes() < FREE_BYTES_MIN) {
       stopForFullDisk();
       return;

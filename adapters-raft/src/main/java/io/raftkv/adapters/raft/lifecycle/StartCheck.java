@@ -155,7 +155,8 @@ public final class StartCheck {
       return new Decision.Refused(
           "the log of this node is missing in "
               + log.folder()
-              + ", and others rely on it"
+              + ", and others rely on it; if its disk is not mounted, or raft.raft_dir was changed"
+              + " without moving the log there, repair that"
               + REJOIN_HINT);
     }
     String lostVote = log.isUnfinished() ? null : log.lostVoteReason();

@@ -69,6 +69,9 @@ public final class VoteRecovery {
 
   /** Checks the limit once, and lifts it if that is right. Blocks while the replica restarts. */
   void check() throws IOException {
+    if (!limit.isSet()) {
+      serving.withholdsVote(null);
+    }
     Replica replica = current.get();
     // A busy log reports an earlier end.
     ReplicaInfo info =
@@ -90,8 +93,10 @@ public final class VoteRecovery {
     }
     LogPosition leaderLogEnd = limit.isUnknown() ? findLeaderLogEnd(info, others) : null;
     if (leaderLogEnd != null) {
+      serving.withholdsVote(null);
       supervisor.setVoteLimit(leaderLogEnd);
     } else if (!end.isBefore(limit.required())) {
+      serving.withholdsVote(null);
       supervisor.setVoteLimit(limit.required()); // entries not on disk yet are sent again
     } else {
       lowerLimitIfPossible(others, end);
@@ -132,12 +137,27 @@ public final class VoteRecovery {
         longest = longest.orLater(new LogPosition(report.lastLogTerm(), report.lastLogIndex()));
       }
     }
+    serving.withholdsVote(silent.isEmpty() ? null : reason(silent));
     if (!silent.isEmpty()) {
       logWaitingOnce(silent);
     } else if (longest.isBefore(limit.required()) && !supervisor.hasDroppedLog()) {
       LOG.warn("no member has more than {}; the cluster continues from there", longest);
       supervisor.setVoteLimit(longest);
     }
+  }
+
+  private String reason(List<String> silent) {
+    String waits =
+        "; it does not vote until " + String.join(", ", silent) + " can tell what it lacks";
+    return limit.isUnknown() && !supervisor.hasDroppedLog()
+        ? "this node's directory is a copy, or its flush mark was damaged, so it may lack"
+            + " acknowledged writes"
+            + waits
+            + ". If the directory was only moved, after the node had stopped, stop the node, run"
+            + " raftkv recover --confirm-move DATA_DIR, and start it again"
+        : "this node's log has lost acknowledged writes"
+            + waits
+            + ". If that is never, see raftkv recover";
   }
 
   /** Logs once which members this node waits for, after they have been silent for a second. */
@@ -147,11 +167,7 @@ public final class VoteRecovery {
       logged = false;
     } else if (!logged) {
       logged = true;
-      LOG.warn(
-          "this node cannot help to elect a leader that may lack acknowledged writes; it waits for"
-              + " {}, or for a leader that the others elect. If they are lost for good, see raftkv"
-              + " recover",
-          String.join(", ", silent));
+      LOG.warn("{}", reason(silent));
     }
   }
 }

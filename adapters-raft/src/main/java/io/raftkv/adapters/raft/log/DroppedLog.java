@@ -33,6 +33,7 @@ public final class DroppedLog {
     mark();
     FlushMark.storeLimit(log, required);
     FileUtils.createDirectories(aside);
+    var _ = LogScan.removeLeftovers(log); // they would pass for segments afterwards
     for (LogSegment segment : LogSegment.list(log).reversed()) {
       Path target = aside.resolve(segment.file().getFileName());
       for (int i = 2; Files.exists(target); i++) { // an earlier repair has not finished

@@ -90,6 +90,24 @@ public final class FlushMark implements Closeable {
   }
 
   /**
+   * Makes the mark of a copied log an original, because the operator says that the copy is whole
+   * and the last. What the mark knows to be missing stays missing. No replica may be open.
+   *
+   * @return whether the mark was in doubt
+   */
+  public static boolean confirmMove(Path log, boolean dryRun) throws IOException {
+    if (!(read(group(log)) instanceof Stored.Valid(Content mark))
+        || !(mark.copied() || mark.required().isUnknown())) {
+      return false;
+    }
+    if (!dryRun) {
+      LogPosition required = mark.required().isUnknown() ? LogPosition.NONE : mark.required();
+      create(group(log), mark.flushed(), required).close();
+    }
+    return true;
+  }
+
+  /**
    * Reads the mark in the folder of a Raft group.
    *
    * @throws IOException if the file cannot be read, or a later version has written it

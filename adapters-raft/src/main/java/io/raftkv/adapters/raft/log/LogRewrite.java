@@ -46,7 +46,7 @@ public final class LogRewrite {
     List<String> damage = new ArrayList<>();
     try (Closeable _ = lock()) {
       Files.deleteIfExists(temporary);
-      for (LogSegment segment : LogSegment.list(folder)) {
+      for (LogSegment segment : LogSegment.listAll(folder)) {
         String damaged = rewrite(segment);
         if (damaged != null) {
           damage.add(damaged);

@@ -91,15 +91,10 @@ public final class LogScan {
     long next = first;
     long term = 0;
     Torn torn = null;
-    for (int i = 0; i < segments.size(); i++) {
-      LogSegment segment = segments.get(i);
-      boolean isLast = i == segments.size() - 1;
+    for (LogSegment segment : segments) {
       if (segment.first() != next) {
         return new Result.Damaged(
             "entries " + next + " to " + (segment.first() - 1) + " are missing in " + folder);
-      }
-      if (segment.open() && !isLast) {
-        return new Result.Damaged(segment.file() + " was never closed, and others follow it");
       }
       Result read = new Cursor(segment, buffer, term, visitor).read();
       if (!(read instanceof Result.Sound sound)) {
@@ -277,6 +272,15 @@ public final class LogScan {
     } else {
       FileUtils.truncateFile(torn.file().toFile(), torn.length());
     }
+  }
+
+  /** Removes the {@link LogSegment#leftovers} of a sound log, and returns them. */
+  public static List<Path> removeLeftovers(Path log) throws IOException {
+    List<Path> files = LogSegment.leftovers(log).stream().map(LogSegment::file).toList();
+    for (Path file : files) {
+      FileUtils.delete(file);
+    }
+    return files;
   }
 
   /** Removes the segments that end with this entry or earlier. */

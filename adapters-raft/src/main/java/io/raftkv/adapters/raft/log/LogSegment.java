@@ -33,9 +33,34 @@ record LogSegment(Path file, long first, long last, boolean open) {
 
   /**
    * Returns the segments in the folder, in the order of their entries. The list is empty if the
-   * folder does not exist.
+   * folder does not exist. It lacks the {@link #leftovers}.
    */
   static List<LogSegment> list(Path folder) throws IOException {
+    List<LogSegment> all = listAll(folder);
+    return all.stream().filter(segment -> !segment.isLeftoverAmong(all)).toList();
+  }
+
+  /**
+   * Returns the former names of segments that were closed since. A copy in two passes keeps them,
+   * if its second pass deletes nothing.
+   */
+  static List<LogSegment> leftovers(Path folder) throws IOException {
+    List<LogSegment> all = listAll(folder);
+    return all.stream().filter(segment -> segment.isLeftoverAmong(all)).toList();
+  }
+
+  /**
+   * No closed segment is ever opened again. If the closed one was purged, the scan still finds the
+   * gap, unless a snapshot covers it.
+   */
+  private boolean isLeftoverAmong(List<LogSegment> all) {
+    return open
+        && all.stream()
+            .anyMatch(other -> other.first > first || (other.first == first && !other.open));
+  }
+
+  /** Works as {@link #list}, with the leftovers. */
+  static List<LogSegment> listAll(Path folder) throws IOException {
     List<LogSegment> segments = new ArrayList<>();
     try (Stream<Path> files = Files.list(folder)) {
       for (Path file : files.toList()) {

@@ -3,6 +3,7 @@ package io.raftkv.adapters.raft.membership;
 import io.raftkv.adapters.raft.gossip.PeerStatusTable;
 import io.raftkv.adapters.raft.gossip.StatusGossip;
 import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.Duplicates;
 import io.raftkv.adapters.raft.group.RaftThreads;
 import io.raftkv.adapters.raft.message.PeerStatus;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
@@ -16,7 +17,8 @@ import org.apache.logging.log4j.Logger;
 /**
  * Finds members that were restarted with another address, and has the leader update it. Such a
  * member reaches the others, and its reports name its address, but the others cannot reach it. If
- * the leader itself has moved, its followers notice that. Thread-safe.
+ * the leader itself has moved, its followers notice that. If the member still runs at its known
+ * address, the other server is one of the {@link Duplicates}. Thread-safe.
  */
 public final class AddressUpdater {
   private static final Logger LOG = LogManager.getLogger(AddressUpdater.class);
@@ -28,6 +30,7 @@ public final class AddressUpdater {
   private final PeerStatusTable reports;
   private final StatusGossip gossip;
   private final RaftThreads threads;
+  private final Duplicates duplicates;
   private final Change change;
 
   /** The time of the last attempt for each member. */
@@ -46,7 +49,9 @@ public final class AddressUpdater {
       PeerStatusTable reports,
       StatusGossip gossip,
       RaftThreads threads,
+      Duplicates duplicates,
       Change change) {
+    this.duplicates = duplicates;
     this.current = current;
     this.reports = reports;
     this.gossip = gossip;
@@ -57,16 +62,16 @@ public final class AddressUpdater {
   /** Compares the reported addresses with those in the log. Called regularly. Does not block. */
   public void tick() {
     ReplicaInfo info = current.info();
-    if (info == null || info.leaderId() == null) {
+    if (info == null) {
       return;
     }
     info.members()
         .all()
         .forEach(
             (name, known) -> {
-              PeerStatus report = reports.recent(name);
-              if (report != null && !report.address().equals(known) && isDue(name)) {
-                threads.work(() -> update(name, known, report.address()));
+              String other = reports.otherAddress(name, known);
+              if (other != null && isDue(name)) {
+                threads.work(() -> update(name, known, other, info.leaderId() != null));
               }
             });
   }
@@ -81,10 +86,17 @@ public final class AddressUpdater {
     return true;
   }
 
-  private void update(String name, String known, String address) {
+  private void update(String name, String known, String address, boolean hasLeader) {
     PeerStatus atKnown = gossip.poll(name, known).join();
     if (atKnown != null && atKnown.nodeId().equals(name)) {
-      return; // one node with two addresses, and the known one works
+      // One node may have two addresses, but then it reports the same one at both.
+      if (!atKnown.address().equals(address) && areTwo(name, known, address)) {
+        duplicates.add(name, address);
+      }
+      return;
+    }
+    if (!hasLeader || duplicates.contains(name, address)) {
+      return;
     }
     if (!gossip.isAt(name, address)) {
       return; // its setting is outdated, and it has only paused
@@ -106,5 +118,15 @@ public final class AddressUpdater {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /** Asks the known address once more, since the member may have moved between the two calls. */
+  private boolean areTwo(String name, String known, String address) {
+    PeerStatus other = gossip.memberAt(name, address);
+    PeerStatus member = other == null ? null : gossip.memberAt(name, known);
+    return other != null
+        && member != null
+        && other.address().equals(address)
+        && !member.address().equals(address);
   }
 }

@@ -349,6 +349,10 @@ public final class MembershipChanger {
     if (clusterId == null) {
       return new ChangeReply.Unavailable(Refusal.RECOVERING);
     }
+    if (identity.isInFirstGroup()) {
+      // The node compares its security settings with those in this node's report.
+      var _ = gossip.pollWhenReady(nodeId, address, PREPARE_TIMEOUT).join();
+    }
     try {
       PeerMessage response =
           peers

@@ -72,7 +72,7 @@ public final class PreferenceHandover {
             "{} leads {} now, because {}",
             next,
             options.isFirst() ? "the cluster" : options.group(),
-            isSlow ? "this node is slow" : "of raft.leader_preference");
+            isSlow ? "this node is slow" : "it is more willing to lead");
       }
     } finally {
       network.handovers().release();

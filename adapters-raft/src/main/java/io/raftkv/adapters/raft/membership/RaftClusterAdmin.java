@@ -362,4 +362,9 @@ public final class RaftClusterAdmin implements Cluster {
   public boolean isSteady(String nodeId) {
     return reports.isSteady(nodeId);
   }
+
+  @Override
+  public Map<String, String> duplicates() {
+    return network.duplicates().recent();
+  }
 }

@@ -178,7 +178,7 @@ final class PeerMessageReader {
     // Older versions end before one of these fields.
     long lastLogTerm = in.hasRemaining() ? in.getLong() : -1;
     NodeCondition condition = in.hasRemaining() && in.get() != 0 ? condition() : null;
-    Map<String, String> others = in.hasRemaining() ? addresses() : Map.of();
+    Map<String, String> others = in.hasRemaining() ? pairs() : Map.of();
     if (condition != null && in.hasRemaining()) {
       condition = condition.with(LeaderPreference.ofCode(text()));
     }
@@ -189,6 +189,12 @@ final class PeerMessageReader {
     long storeMillis = in.hasRemaining() ? in.getLong() : StoreClock.UNKNOWN;
     if (condition != null && in.hasRemaining()) {
       condition = condition.withDelay(in.getLong());
+    }
+    // Version 1.2.0 defends every time that it has.
+    boolean isConfirmed = in.hasRemaining() ? in.get() != 0 : storeMillis != StoreClock.UNKNOWN;
+    boolean isCorrecting = in.hasRemaining() && in.get() != 0;
+    if (in.hasRemaining() && in.get() != 0 && condition != null) {
+      condition = condition.withSettings(pairs());
     }
     return new PeerStatus(
         nodeId,
@@ -211,21 +217,21 @@ final class PeerMessageReader {
         lastLogTerm,
         condition,
         securitySettings,
-        storeMillis);
+        new StoreClock.Report(storeMillis, isConfirmed, isCorrecting));
   }
 
-  /** Reads the addresses of further APIs: names and addresses by turns. */
-  private Map<String, String> addresses() throws MalformedBytesException {
+  /** Reads names and values by turns. */
+  private Map<String, String> pairs() throws MalformedBytesException {
     Iterator<String> texts = texts().iterator();
-    Map<String, String> addresses = new HashMap<>();
+    Map<String, String> values = new HashMap<>();
     while (texts.hasNext()) {
       String name = texts.next();
       if (!texts.hasNext()) {
-        throw new MalformedBytesException("an API without an address");
+        throw new MalformedBytesException("a name without a value");
       }
-      addresses.put(name, texts.next());
+      values.put(name, texts.next());
     }
-    return addresses;
+    return values;
   }
 
   private NodeCondition condition() throws MalformedBytesException {

@@ -15,6 +15,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 
@@ -344,16 +345,7 @@ final class PeerMessageWriter {
     if (condition != null) {
       condition(condition);
     }
-    List<String> others = new ArrayList<>();
-    report
-        .clients()
-        .others()
-        .forEach(
-            (name, address) -> {
-              others.add(name);
-              others.add(address);
-            });
-    texts(others);
+    pairs(report.clients().others());
     if (condition != null) {
       text(condition.leaderPreference().code());
     }
@@ -362,10 +354,24 @@ final class PeerMessageWriter {
       out.writeLong(condition.limitBytes());
       text(condition.commit());
     }
-    out.writeLong(report.storeMillis());
+    out.writeLong(report.storeTime().millis());
     if (condition != null) {
       out.writeLong(condition.delayMillis());
     }
+    out.writeBoolean(report.storeTime().isConfirmed());
+    out.writeBoolean(report.storeTime().isCorrecting());
+    Map<String, String> settings = condition == null ? null : condition.settings();
+    out.writeBoolean(settings != null);
+    if (settings != null) {
+      pairs(settings);
+    }
+  }
+
+  /** Writes names and values by turns. */
+  private void pairs(Map<String, String> values) throws IOException {
+    List<String> all = new ArrayList<>();
+    values.forEach((name, value) -> all.addAll(List.of(name, value)));
+    texts(all);
   }
 
   private void condition(NodeCondition condition) throws IOException {

@@ -34,8 +34,7 @@ import org.jspecify.annotations.Nullable;
  *     if the node's version does not report it
  * @param securitySettings the names of the security settings in force; empty if the node's version
  *     does not report them
- * @param storeMillis the store's time at the node; {@link StoreClock#UNKNOWN} if it is not settled,
- *     or if the node's version does not report it
+ * @param storeTime the store's time at the node
  */
 public record PeerStatus(
     String nodeId,
@@ -58,7 +57,7 @@ public record PeerStatus(
     long lastLogTerm,
     @Nullable NodeCondition condition,
     List<String> securitySettings,
-    long storeMillis) {
+    StoreClock.Report storeTime) {
   public PeerStatus {
     members = List.copyOf(members);
     samples = List.copyOf(samples);

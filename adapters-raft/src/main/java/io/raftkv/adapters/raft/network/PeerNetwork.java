@@ -1,5 +1,6 @@
 package io.raftkv.adapters.raft.network;
 
+import io.raftkv.adapters.raft.group.Duplicates;
 import io.raftkv.adapters.raft.group.RaftThreads;
 import io.raftkv.adapters.raft.link.PeerThreads;
 import io.raftkv.adapters.raft.log.LostWrites;
@@ -21,6 +22,7 @@ import io.raftkv.application.admission.ConnectionLimit;
 import io.raftkv.application.api.admin.NodeCondition;
 import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
@@ -53,6 +55,8 @@ public final class PeerNetwork implements AutoCloseable {
   private @Nullable LostWrites lostWrites; // guarded by this
   private volatile AdvertisedAddresses clients = AdvertisedAddresses.NONE;
   private volatile String origin = "";
+  private volatile Function<List<String>, @Nullable String> joinCheck = _ -> null;
+  private final Duplicates duplicates = new Duplicates(System::nanoTime);
   private volatile boolean stopping;
   private volatile boolean closed;
 
@@ -122,6 +126,23 @@ public final class PeerNetwork implements AutoCloseable {
 
   public @Nullable NodeCondition condition() {
     return condition.get();
+  }
+
+  /**
+   * Sets what returns why this node must not join a leader with these security settings, or null.
+   */
+  public void checkJoinsWith(Function<List<String>, @Nullable String> check) {
+    joinCheck = check;
+  }
+
+  /** Works as the function of {@link #checkJoinsWith}. */
+  public @Nullable String joinRefusal(List<String> securitySettings) {
+    return joinCheck.apply(securitySettings);
+  }
+
+  /** Returns the servers that run with a copy of a member's files. */
+  public Duplicates duplicates() {
+    return duplicates;
   }
 
   public NetworkOptions options() {

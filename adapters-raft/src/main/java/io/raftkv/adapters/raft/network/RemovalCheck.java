@@ -117,6 +117,6 @@ public final class RemovalCheck {
         -1,
         null,
         List.of(),
-        StoreClock.UNKNOWN);
+        StoreClock.Report.NONE);
   }
 }

@@ -56,7 +56,7 @@ final class DivergenceDetectorTest {
         1,
         null,
         List.of(),
-        StoreClock.UNKNOWN);
+        StoreClock.Report.NONE);
   }
 
   @Test

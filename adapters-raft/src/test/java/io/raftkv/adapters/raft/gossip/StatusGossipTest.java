@@ -57,6 +57,7 @@ final class StatusGossipTest {
             new PeerStatusTable(System::nanoTime),
             mock(),
             threads,
+            mock(),
             mock());
   }
 

@@ -238,7 +238,19 @@ final class LogScanTest {
     write("log_inprogress_5", LogBytes.segment().batch(1, 5, of("e")).bytes());
     assertDamaged(scan(), "entries 3 to 4 are missing in " + folder);
     write("log_inprogress_3", LogBytes.segment().batch(1, 3, of("c")).bytes());
-    assertDamaged(scan(), "log_inprogress_3 was never closed, and others follow it");
+    assertDamaged(scan(), "entries 3 to 4 are missing in " + folder);
+  }
+
+  @Test
+  void theFormerNameOfAClosedSegmentIsALeftover() throws IOException {
+    write("log_0-2", golden().bytes());
+    write("log_inprogress_3", LogBytes.segment().batch(1, 3, of("c")).bytes());
+    LogScan.Result whole = scan();
+    write("log_inprogress_0", LogBytes.segment().bytes());
+
+    assertEquals(whole, scan());
+    assertEquals(List.of(folder.resolve("log_inprogress_0")), LogScan.removeLeftovers(folder));
+    assertEquals(whole, scan());
   }
 
   @Test

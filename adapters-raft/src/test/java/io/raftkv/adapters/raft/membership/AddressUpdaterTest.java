@@ -8,6 +8,7 @@ import static org.mockito.Mockito.when;
 import io.raftkv.adapters.raft.gossip.PeerStatusTable;
 import io.raftkv.adapters.raft.gossip.StatusGossip;
 import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.Duplicates;
 import io.raftkv.adapters.raft.group.RaftThreads;
 import io.raftkv.adapters.raft.message.PeerStatus;
 import io.raftkv.adapters.raft.replica.Members;
@@ -26,20 +27,18 @@ final class AddressUpdaterTest {
       throws InterruptedException {
     CurrentReplica current = mock();
     PeerStatusTable reports = mock();
-    PeerStatus report = mock();
     StatusGossip gossip = mock();
     RaftThreads threads = mock();
     AddressUpdater.Change change = mock();
     Members members = new Members(Map.of("n1", "old:1"), Map.of(), 0);
     when(current.info())
         .thenReturn(new ReplicaInfo(false, false, "follower", "n1", 1, 0, 0, 1, 0, members));
-    when(reports.recent("n1")).thenReturn(report);
-    when(report.address()).thenReturn("new:1");
+    when(reports.otherAddress("n1", "old:1")).thenReturn("new:1");
     when(gossip.poll("n1", "old:1"))
         .thenReturn(CompletableFuture.<@Nullable PeerStatus>completedFuture(null));
     when(gossip.isAt("n1", "new:1")).thenReturn(answers);
 
-    new AddressUpdater(current, reports, gossip, threads, change).tick();
+    new AddressUpdater(current, reports, gossip, threads, new Duplicates(() -> 0), change).tick();
     ArgumentCaptor<Runnable> task = ArgumentCaptor.forClass(Runnable.class);
     verify(threads).work(task.capture());
     task.getValue().run();

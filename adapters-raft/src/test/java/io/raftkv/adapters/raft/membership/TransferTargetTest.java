@@ -49,7 +49,7 @@ final class TransferTargetTest {
         1,
         new NodeCondition(1, uptime.toMillis(), 0, 0, 0, 0, 0, "", List.of(), List.of()),
         List.of(),
-        StoreClock.UNKNOWN);
+        StoreClock.Report.NONE);
   }
 
   /** Returns the report of a node in term 1 that has just started. */

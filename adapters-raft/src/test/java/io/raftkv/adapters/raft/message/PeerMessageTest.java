@@ -29,6 +29,9 @@ import org.junit.jupiter.api.Test;
 
 /** Each message can be read back, and other bytes are refused. */
 final class PeerMessageTest {
+  /** The size of the flags with which a report ends since 1.3.0. */
+  private static final int FLAG_BYTES = 3;
+
   private static final UUID ID = new UUID(0x0102030405060708L, -2);
   private static final PeerStatus REPORT =
       new PeerStatus(
@@ -52,7 +55,7 @@ final class PeerMessageTest {
           6,
           null,
           List.of(),
-          StoreClock.UNKNOWN);
+          StoreClock.Report.NONE);
   private static final PeerStatus NOBODY =
       new PeerStatus(
           "ä",
@@ -75,7 +78,7 @@ final class PeerMessageTest {
           -1,
           null,
           List.of(),
-          StoreClock.UNKNOWN);
+          StoreClock.Report.NONE);
 
   private static final PeerStatus CONDITION =
       PeerStatuses.with(
@@ -211,7 +214,7 @@ final class PeerMessageTest {
   void reportOfAnOlderVersionIsRead() throws MalformedBytesException {
     byte[] report = new PeerMessage.Report(REPORT).toBytes();
     for (int beforeTime : new int[] {0, Integer.BYTES, 2 * Integer.BYTES, 2 * Integer.BYTES + 1}) {
-      int missing = beforeTime + Long.BYTES;
+      int missing = beforeTime + Long.BYTES + FLAG_BYTES;
       int length = report.length - missing;
       ByteBuffer older = ByteBuffer.allocate(length).put(report, 0, length);
       older.putInt(2, older.getInt(2) - missing);
@@ -255,9 +258,18 @@ final class PeerMessageTest {
     assertConditionWithout(0, report.toBytes());
   }
 
+  @Test
+  void theSettingsAreReportedAndAreUnknownForAnOlderVersion() throws MalformedBytesException {
+    NodeCondition set =
+        Objects.requireNonNull(CONDITION.condition()).withSettings(Map.of("a", "b"));
+    PeerMessage report = new PeerMessage.Report(PeerStatuses.with(REPORT, set));
+    assertEquals(report, PeerMessage.of(report.toBytes()));
+    assertConditionWithout(3 * Integer.BYTES + 2, report.toBytes());
+  }
+
   private static void assertConditionWithout(int beforeTime, byte[] bytes)
       throws MalformedBytesException {
-    int missing = beforeTime + 2 * Long.BYTES;
+    int missing = beforeTime + 2 * Long.BYTES + FLAG_BYTES;
     ByteBuffer older = ByteBuffer.wrap(Arrays.copyOf(bytes, bytes.length - missing));
     older.putInt(2, older.getInt(2) - missing);
     assertEquals(new PeerMessage.Report(CONDITION), PeerMessage.of(older.array()));

@@ -48,7 +48,7 @@ public final class PeerStatuses {
         end.term(),
         null,
         List.of(),
-        StoreClock.UNKNOWN);
+        StoreClock.Report.NONE);
   }
 
   /** Returns the same report of a node that does not serve, for this reason. */
@@ -97,6 +97,6 @@ public final class PeerStatuses {
         report.lastLogTerm(),
         condition,
         settings,
-        StoreClock.UNKNOWN);
+        StoreClock.Report.NONE);
   }
 }

@@ -52,7 +52,7 @@ final class RemovalCheckTest {
         2,
         null,
         List.of(),
-        StoreClock.UNKNOWN);
+        StoreClock.Report.NONE);
   }
 
   private boolean followsTwice(PeerStatus... reports) {

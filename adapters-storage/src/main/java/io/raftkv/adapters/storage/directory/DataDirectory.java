@@ -1,6 +1,7 @@
 package io.raftkv.adapters.storage.directory;
 
 import io.raftkv.adapters.storage.offline.IoErrors;
+import io.raftkv.adapters.storage.segment.DurableMark;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.application.port.Stored;
 import java.io.IOException;
@@ -61,6 +62,9 @@ public record DataDirectory(
 
   /** The empty file in a folder that has run with values on disk. */
   public static final String VALUES_ON_DISK = "values-on-disk";
+
+  /** The empty file in a folder whose standalone server has a log. It outlasts an unmounted log. */
+  public static final String HAS_LOG = "has-wal";
 
   /** The file that records a conversion from etcd. */
   public static final String CONVERSION = "etcd-conversion.properties";
@@ -237,6 +241,16 @@ public record DataDirectory(
 
   public boolean hasStandaloneLog() {
     return any(log, DataDirectory::isOfLog);
+  }
+
+  /** Returns whether a standalone server has had a log here, of which no file is left. */
+  boolean hasLostLog() {
+    return has(HAS_LOG) && !has(MEMBER) && !hasLogFiles();
+  }
+
+  /** Returns whether the standalone log has a segment or its mark. Other files prove nothing. */
+  public boolean hasLogFiles() {
+    return any(log, name -> name.startsWith("wal-") || name.equals(DurableMark.NAME));
   }
 
   /** Returns the index of the newest snapshot; 0 if there is none. */

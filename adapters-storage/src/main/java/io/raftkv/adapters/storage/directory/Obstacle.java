@@ -34,6 +34,7 @@ public enum Obstacle {
   NO_DATA_FOLDER,
   BELOW_RESTORED,
   LOG_MISSING,
+  LOG_UNMOUNTED,
   RESTORE_INTERRUPTED,
   IDENTITY_MISSING,
   STANDALONE_LOG,
@@ -45,7 +46,8 @@ public enum Obstacle {
 
   /** Returns the obstacles that rule out a purpose. */
   static Set<Obstacle> to(Purpose purpose) {
-    Set<Obstacle> incomplete = EnumSet.of(BELOW_RESTORED, LOG_MISSING, RESTORE_INTERRUPTED);
+    Set<Obstacle> incomplete =
+        EnumSet.of(BELOW_RESTORED, LOG_MISSING, LOG_UNMOUNTED, RESTORE_INTERRUPTED);
     Set<Obstacle> toStart = with(incomplete, CONVERSION_INTERRUPTED, NESTED_FOLDER, DATA_OF_ETCD);
     return with(
         switch (purpose) {
@@ -82,7 +84,8 @@ public enum Obstacle {
       case NO_DATA_FOLDER -> !found.has(LOG + "/") && !found.has(SNAPSHOTS + "/");
       case BELOW_RESTORED ->
           found.isNew() && names(found.snapshots()).isEmpty() && found.restoredParent() != null;
-      case LOG_MISSING -> found.isNew() && hadLog(found, purpose);
+      case LOG_MISSING -> found.isNew() && !found.hasLostLog() && hadLog(found, purpose);
+      case LOG_UNMOUNTED -> found.hasLostLog() && !wasMigrated(found, purpose);
       case RESTORE_INTERRUPTED ->
           !any(found.snapshots(), SnapshotFolder::isSnapshot)
               && (purpose == Purpose.OPEN_REPLICA
@@ -114,6 +117,14 @@ public enum Obstacle {
           damageOf(found.entries(), found.log(), found.snapshots(), found.raft());
       default -> found.damage();
     };
+  }
+
+  /** The migration of an earlier release leaves the mark of the log that it moves aside. */
+  private static boolean wasMigrated(DataDirectory found, Purpose purpose) {
+    return purpose != Purpose.SERVE_ALONE
+        && any(
+            found.entries(),
+            name -> name.startsWith(LOG + ".migrated-") || name.startsWith(MEMBER));
   }
 
   private static boolean holds(DataDirectory found, Etcd content) {
@@ -161,6 +172,9 @@ public enum Obstacle {
       case LOG_MISSING ->
           "%s has files of a server, but neither its log nor %s; nothing was changed: copy the whole folder, or give up the writes after the newest snapshot with raftkv restore --from SNAPSHOT --data-dir NEW"
               .formatted(path, MEMBER);
+      case LOG_UNMOUNTED ->
+          "%s has files of a server, but its log is missing in %s; nothing was changed: mount the log's disk, or copy the whole folder, or give up the writes after the newest snapshot with raftkv restore --from SNAPSHOT --data-dir NEW"
+              .formatted(path, path.resolve(LOG));
       case RESTORE_INTERRUPTED ->
           "the restore of " + path + " was interrupted; run raftkv restore again";
       case IDENTITY_MISSING ->

@@ -74,6 +74,11 @@ public interface Folder {
   /** Returns how many more bytes the disk can take, as the system reports; 0 if full or unknown. */
   long usableBytes() throws IOException;
 
+  /** Returns what tells the file with this name from any other file; null if there is none. */
+  default @Nullable Object identity(String name) throws IOException {
+    return name;
+  }
+
   /**
    * Locks the folder for this process until the lock is closed or the process ends.
    *

@@ -17,6 +17,7 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
@@ -192,6 +193,16 @@ public final class NioFolder implements Folder {
   @Override
   public long usableBytes() throws IOException {
     return usableBytes(path);
+  }
+
+  @Override
+  public @Nullable Object identity(String name) throws IOException {
+    try {
+      Object key = Files.readAttributes(path.resolve(name), BasicFileAttributes.class).fileKey();
+      return key == null ? name : key;
+    } catch (NoSuchFileException e) {
+      return null;
+    }
   }
 
   /** Avoids {@link Files#getFileStore}, which finds no mount point in a chroot. */

@@ -58,6 +58,14 @@ final class LogWriter {
 
   private volatile boolean failed;
 
+  /** The name of the open segment, and the file that had it when it was first looked at. */
+  private String segmentName = "";
+
+  private @Nullable Object segmentIdentity;
+
+  /** Why the open segment is no longer the file that a start would read; null if it still is. */
+  private volatile @Nullable String loss;
+
   /** The reason for refusing writes until the disk gives space or files again; null if none. */
   private volatile @Nullable Refusal temporaryRefusal;
 
@@ -84,6 +92,7 @@ final class LogWriter {
     this.segment = segment;
     this.nextIndex = lastIndex + 1;
     this.syncedIndex = lastIndex;
+    checkName();
   }
 
   /** A batch with its encoding, which the submitting thread has made. */
@@ -107,7 +116,12 @@ final class LogWriter {
     if (failed) {
       return Refusal.LOG_FAILED;
     }
-    return temporaryRefusal;
+    return loss == null ? temporaryRefusal : Refusal.LOG_STALLED;
+  }
+
+  /** Returns what has happened to the log's files, in words for people; null if they are there. */
+  @Nullable String loss() {
+    return loss;
   }
 
   /** Returns the number of writes of keys that were applied since the start. */
@@ -122,7 +136,7 @@ final class LogWriter {
 
   /** Adds the entry to the next write. */
   void add(Entry entry) {
-    if (failed || bytesToErase > 0) {
+    if (failed || bytesToErase > 0 || loss != null) {
       refuse(entry);
       return;
     }
@@ -288,6 +302,7 @@ final class LogWriter {
           Segment.begin(folder, zeros.name(), zeros.file(), nextIndex, salts.getAsInt());
       segment = created;
       segments.added(SegmentFile.of(nextIndex), created.size());
+      checkName();
       allocator.prepare();
       needsSegment = false;
       resumeWrites();
@@ -329,7 +344,37 @@ final class LogWriter {
     }
   }
 
-  /** Returns whether {@link #maintain} has anything to do. */
+  /** Refuses writes while the open segment lacks its name: no start would find them. */
+  private void checkName() {
+    SegmentFile newest = segments.newest();
+    if (segment == null || newest == null) {
+      return;
+    }
+    Object identity;
+    try {
+      identity = folder.identity(newest.name());
+    } catch (IOException e) {
+      identity = null;
+    }
+    if (!newest.name().equals(segmentName)) {
+      segmentName = newest.name();
+      segmentIdentity = identity;
+    }
+    boolean isThere = identity != null && identity.equals(segmentIdentity);
+    if (isThere && loss != null) {
+      loss = null;
+      LOG.info("the log in {} is back, and takes writes again", folder.describe(""));
+    } else if (!isThere && loss == null) {
+      loss =
+          folder.describe(segmentName)
+              + " has vanished or was replaced, so only this process may still have the newest"
+              + " writes; do not stop it: move the file back, or save the store with kvcli backup"
+              + " FILE, and restore that file";
+      LOG.error("writes are refused: {}", loss);
+    }
+  }
+
+  /** Returns whether {@link #maintain} has anything to do besides {@link #checkName}. */
   boolean needsMaintenance() {
     return !failed && (temporaryRefusal != null || mark.marked() < nextIndex - 1);
   }
@@ -339,6 +384,7 @@ final class LogWriter {
     if (failed) {
       return;
     }
+    checkName();
     try {
       if (temporaryRefusal != null) {
         retryBlockedWork();

@@ -230,6 +230,11 @@ final class OpenedLog {
     return writer.unavailableReason();
   }
 
+  /** Works as {@link LogWriter#loss}. Thread-safe. */
+  @Nullable String loss() {
+    return writer.loss();
+  }
+
   /** Adds the entry to the next write. */
   void add(LogWriter.Entry entry) {
     writer.add(entry);

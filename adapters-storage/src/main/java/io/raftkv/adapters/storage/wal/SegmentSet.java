@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The segments of a log. The log's thread adds segments while the snapshot thread removes some, so
@@ -73,5 +74,10 @@ final class SegmentSet {
       extents.add(new Extent(segment.file(), next));
     }
     return extents;
+  }
+
+  /** Returns the segment with the last entries; null if there is none. */
+  synchronized @Nullable SegmentFile newest() {
+    return byFirstIndex.isEmpty() ? null : byFirstIndex.lastEntry().getValue().file();
   }
 }

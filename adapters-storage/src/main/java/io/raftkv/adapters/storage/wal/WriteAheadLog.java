@@ -34,6 +34,9 @@ public final class WriteAheadLog implements ReplicatedLog {
   /** The time between two updates of the durable mark, and between two tries on a full disk. */
   private static final Duration MAINTENANCE_INTERVAL = Duration.ofSeconds(1);
 
+  /** The time after which an idle log looks whether its files are still there. */
+  private static final Duration IDLE_INTERVAL = Duration.ofSeconds(2);
+
   private static final Task END = new Task.End();
 
   private final WalEnvironment environment;
@@ -151,6 +154,12 @@ public final class WriteAheadLog implements ReplicatedLog {
     }
   }
 
+  @Override
+  public @Nullable String trouble() {
+    OpenedLog opened = log.get();
+    return opened == null ? null : opened.loss();
+  }
+
   private void run() {
     OpenedLog opened = log.get();
     if (opened == null) {
@@ -161,7 +170,7 @@ public final class WriteAheadLog implements ReplicatedLog {
     boolean ended = false;
     while (!ended) {
       try {
-        queue.takeAll(taken, opened.needsMaintenance() ? MAINTENANCE_INTERVAL : null);
+        queue.takeAll(taken, opened.needsMaintenance() ? MAINTENANCE_INTERVAL : IDLE_INTERVAL);
       } catch (InterruptedException e) {
         LOG.fatal("the log's thread was interrupted: no more writes", e);
         return;

@@ -21,7 +21,7 @@ final class PlanTest {
   private static final String RAFT_LOG = "01234567-0123-0123-0123-0123456789ab/";
   private static final Map<String, String> MEMBERS = Map.of("a", "a:1", "b", "b:1");
   private static final List<String> ENTRIES =
-      List.of("member.properties", "last-erasure", "restoring/", "shards/");
+      List.of("member.properties", "last-erasure", "has-wal", "restoring/", "shards/");
   private static final Set<Purpose> WITH_DAMAGED_MARKERS =
       EnumSet.of(
           Purpose.OPEN_REPLICA,

@@ -91,6 +91,14 @@ public interface Cluster {
   }
 
   /**
+   * Returns the servers that have lately run with a copy of a member's files beside that member:
+   * their addresses by the member's name.
+   */
+  default Map<String, String> duplicates() {
+    return Map.of();
+  }
+
+  /**
    * Adds the node as a voter or learner. If the node has that role already, the reply is {@code
    * Done} and nothing changes.
    */

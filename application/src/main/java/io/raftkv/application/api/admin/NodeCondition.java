@@ -1,6 +1,8 @@
 package io.raftkv.application.api.admin;
 
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The condition of a node's store, disk and backups, as the node itself reports it to operators and
@@ -24,6 +26,8 @@ import java.util.List;
  * @param commit the commit from which the node was built; empty for an older version
  * @param delayMillis how long the node's disk or pauses have lately delayed a write; -1 if there
  *     were no recent writes, and for an older version
+ * @param settings the settings that the members must agree on, as far as the node has them set, by
+ *     name. A secret is replaced by its fingerprint. Null for an older version
  */
 public record NodeCondition(
     long term,
@@ -39,10 +43,46 @@ public record NodeCondition(
     LeaderPreference leaderPreference,
     long limitBytes,
     String commit,
-    long delayMillis) {
+    long delayMillis,
+    @Nullable Map<String, String> settings) {
   public NodeCondition {
     alarms = List.copyOf(alarms);
     secretFingerprints = List.copyOf(secretFingerprints);
+    settings = settings == null ? null : Map.copyOf(settings);
+  }
+
+  /** Creates the condition of a node that reports no settings. */
+  public NodeCondition(
+      long term,
+      long uptimeMillis,
+      long sizeBytes,
+      long quotaBytes,
+      long diskFreeBytes,
+      long lastBackupMillis,
+      long stateIndex,
+      String stateHash,
+      List<Alarm> alarms,
+      List<String> secretFingerprints,
+      LeaderPreference leaderPreference,
+      long limitBytes,
+      String commit,
+      long delayMillis) {
+    this(
+        term,
+        uptimeMillis,
+        sizeBytes,
+        quotaBytes,
+        diskFreeBytes,
+        lastBackupMillis,
+        stateIndex,
+        stateHash,
+        alarms,
+        secretFingerprints,
+        leaderPreference,
+        limitBytes,
+        commit,
+        delayMillis,
+        null);
   }
 
   /** Creates the condition of a node that reports no delay. */
@@ -148,7 +188,8 @@ public record NodeCondition(
         preference,
         limitBytes,
         commit,
-        delayMillis);
+        delayMillis,
+        settings);
   }
 
   /** Returns the same condition with this limit and commit. */
@@ -167,7 +208,8 @@ public record NodeCondition(
         leaderPreference,
         newLimitBytes,
         newCommit,
-        delayMillis);
+        delayMillis,
+        settings);
   }
 
   /** Returns the same condition with this delay. */
@@ -186,7 +228,8 @@ public record NodeCondition(
         leaderPreference,
         limitBytes,
         commit,
-        millis);
+        millis,
+        settings);
   }
 
   /** Returns the same condition with these alarms. */
@@ -205,6 +248,27 @@ public record NodeCondition(
         leaderPreference,
         limitBytes,
         commit,
-        delayMillis);
+        delayMillis,
+        settings);
+  }
+
+  /** Returns the same condition with these settings. */
+  public NodeCondition withSettings(@Nullable Map<String, String> shared) {
+    return new NodeCondition(
+        term,
+        uptimeMillis,
+        sizeBytes,
+        quotaBytes,
+        diskFreeBytes,
+        lastBackupMillis,
+        stateIndex,
+        stateHash,
+        alarms,
+        secretFingerprints,
+        leaderPreference,
+        limitBytes,
+        commit,
+        delayMillis,
+        shared);
   }
 }

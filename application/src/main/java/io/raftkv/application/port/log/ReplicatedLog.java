@@ -81,6 +81,13 @@ public interface ReplicatedLog {
   @Nullable Refusal unavailableReason();
 
   /**
+   * Returns more about {@link #unavailableReason}, in words for people; null if there is no more.
+   */
+  default @Nullable String trouble() {
+    return null;
+  }
+
+  /**
    * Completes the appends in progress, syncs, and releases the storage. Later appends are refused.
    * Blocks. Idempotent.
    */

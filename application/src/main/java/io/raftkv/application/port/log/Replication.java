@@ -77,6 +77,16 @@ public interface Replication {
     return participation().needsRestart();
   }
 
+  /** Returns why this node helps to elect no leader, and what to do; null if it does help. */
+  default @Nullable String withheldVote() {
+    return null;
+  }
+
+  /** Returns whether this node is about to vote again, and will open its log anew for that. */
+  default boolean isRegainingVote() {
+    return false;
+  }
+
   /**
    * The part that a node takes.
    *

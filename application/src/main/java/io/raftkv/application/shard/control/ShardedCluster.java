@@ -121,6 +121,11 @@ public final class ShardedCluster implements Cluster {
   }
 
   @Override
+  public Map<String, String> duplicates() {
+    return first.duplicates();
+  }
+
+  @Override
   public CompletableFuture<ChangeReply> join(JoinRequest newcomer) {
     return first.join(newcomer);
   }

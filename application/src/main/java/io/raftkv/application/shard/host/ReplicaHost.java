@@ -150,7 +150,8 @@ public final class ReplicaHost implements LocalReplicas {
     return shards.keySet().stream().filter(id -> of(id) == null).toList();
   }
 
-  private boolean isWanted(Shard shard) {
+  /** Returns whether the shard map gives this node a replica of the shard. */
+  public boolean isWanted(Shard shard) {
     return shard.replicas().containsKey(options.nodeId());
   }
 

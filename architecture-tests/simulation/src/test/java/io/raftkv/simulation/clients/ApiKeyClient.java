@@ -72,7 +72,7 @@ final class ApiKeyClient implements Client {
 
   private void noteUse(Server server) {
     usedMillis.add(server.clock().millis());
-    if (server.clock().settledMillis() == StoreClock.UNKNOWN) {
+    if (server.clock().report().millis() == StoreClock.UNKNOWN) {
       correctedMillis.add(workload.simulator.millis());
     }
   }

@@ -28,6 +28,7 @@ import io.raftkv.application.clock.StoreClock;
 import io.raftkv.application.fairness.ClientRequest;
 import io.raftkv.application.fairness.Fairness;
 import io.raftkv.application.group.Group;
+import io.raftkv.application.health.DiskProbe;
 import io.raftkv.application.health.HealthEvaluator;
 import io.raftkv.application.health.HealthMonitor;
 import io.raftkv.application.health.ReadWarmup;
@@ -267,7 +268,7 @@ public final class Server implements ReplicaFactory {
         new Readiness(
             host,
             reads,
-            new HealthMonitor(host, SECOND, () -> false, () -> 0),
+            new HealthMonitor(host, SECOND, () -> false, () -> 0, DiskProbe.none()),
             settings.hasUsers());
     tasks(readiness, reads).start(new SimulatedTaskThreads(process));
     readiness.enter(Readiness.Phase.SERVING);
@@ -290,9 +291,11 @@ public final class Server implements ReplicaFactory {
   /** Reads the clocks of the servers within reach, as the exchange of reports does. */
   private void compareClocks() {
     for (Server other : cluster.servers()) {
-      if (!other.equals(this) && cluster.network().connects(process, other.process)) {
+      if (!other.equals(this)
+          && other.process.isRunning()
+          && cluster.network().connects(process, other.process)) {
         clock.compare(
-            other.name(), clock.nanoTime(), other.clock.wallMillis(), other.clock.settledMillis());
+            other.name(), clock.nanoTime(), other.clock.wallMillis(), other.clock.report());
       }
     }
     clock.adjust();
@@ -483,7 +486,7 @@ public final class Server implements ReplicaFactory {
         new AuthStatePropagator(host)::propagateToAll,
         AuditLog.NONE,
         environment.clock(),
-        first::knowsTime);
+        first::givesCredentials);
   }
 
   public Credentials credentials(SimulatedUser user) {

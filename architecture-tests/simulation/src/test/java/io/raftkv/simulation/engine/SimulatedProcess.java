@@ -29,6 +29,8 @@ public final class SimulatedProcess implements Scheduler {
   private final Thread.Builder threads;
   private final List<Runnable> deferred = new ArrayList<>();
   private long clockErrorMillis;
+  private long lostNanos; // the time for which the machine has stood still
+  private long stillSinceNanos = -1;
   private boolean isPaused;
   private boolean isAlive = true;
 
@@ -85,7 +87,20 @@ public final class SimulatedProcess implements Scheduler {
     isPaused = true;
   }
 
+  /** Stops all threads and both clocks, as the host of a virtual machine does. */
+  public void standStill() {
+    pause();
+    stillSinceNanos = stillSinceNanos < 0 ? simulator.nanos() : stillSinceNanos;
+  }
+
+  private long stillNanos() {
+    return stillSinceNanos < 0 ? 0 : simulator.nanos() - stillSinceNanos;
+  }
+
   public void resume() {
+    clockErrorMillis -= stillNanos() / 1_000_000;
+    lostNanos += stillNanos();
+    stillSinceNanos = -1;
     isPaused = false;
     deferred.forEach(task -> runAfter(Duration.ZERO, task));
     deferred.clear();
@@ -98,7 +113,9 @@ public final class SimulatedProcess implements Scheduler {
 
   /** Returns how far the wall clock is ahead of the true time. */
   public long clockErrorMillis() {
-    return clockErrorMillis + (long) ((rate - 1) * simulator.nanos() / 1e6);
+    return clockErrorMillis
+        - stillNanos() / 1_000_000
+        + (long) ((rate - 1) * simulator.nanos() / 1e6);
   }
 
   /** Lets the wall clock jump, so that it is this far ahead besides its drift. */
@@ -108,7 +125,7 @@ public final class SimulatedProcess implements Scheduler {
 
   @Override
   public long nanoTime() {
-    return originNanos + (long) (simulator.nanos() * rate);
+    return originNanos + (long) ((simulator.nanos() - lostNanos - stillNanos()) * rate);
   }
 
   @Override

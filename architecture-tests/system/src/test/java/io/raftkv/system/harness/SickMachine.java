@@ -61,6 +61,11 @@ public final class SickMachine {
     failNextLogSync(); // which releases the waiting syncs
   }
 
+  /** Lets the syncs of all files with this part in their path wait for the repair. */
+  public void hangSyncsOf(String part) throws IOException {
+    Files.createSymbolicLink(orders.resolve("stuck"), Path.of(part));
+  }
+
   public void failAllSyncs() throws IOException {
     Files.createSymbolicLink(orders.resolve("broken"), Path.of("yes"));
   }
@@ -72,6 +77,7 @@ public final class SickMachine {
   public void repair() throws IOException {
     Files.deleteIfExists(orders.resolve("ahead"));
     Files.deleteIfExists(orders.resolve("hang"));
+    Files.deleteIfExists(orders.resolve("stuck"));
     Files.deleteIfExists(orders.resolve("delay"));
     Files.deleteIfExists(orders.resolve("broken"));
   }

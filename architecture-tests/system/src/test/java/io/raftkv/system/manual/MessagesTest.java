@@ -201,6 +201,13 @@ final class MessagesTest {
             case LOG_BLOCKED -> "cluster.SickNodesIT#aServerWhoseLogNobodyReadsServesAndStops";
             case DISK_STALLED -> "cluster.HungDiskIT#anotherNodeLeadsUntilTheDiskWorksAgain";
             case CUT_OFF -> "cluster.SickNodesIT#aNodeThatTakesNoCallsBlamesItsOwnNetwork";
+            case SETTINGS_DIFFER, BACKUP_STALLED ->
+                "cluster.SilentFaultsIT#aMemberWithoutTheBackupIsNamedUntilItHasTheSettings";
+            case CLOCKS_DISAGREE -> "cluster.SilentFaultsIT#twoClocksDisagreeUntilTheWrongOneIsSet";
+            case GROUP_STALLED -> "cluster.SilentFaultsIT#aShardWithoutAQuorumIsNamed";
+            case VOTE_WITHHELD -> "cluster.SilentFaultsIT#aMovedMemberVotesOnceTheMoveIsConfirmed";
+            case MEMBER_DUPLICATED, NOT_SERVING ->
+                "operations.OversightsIT#nothingFailsInSilenceAndEachAlarmEnds";
             case CONNECTIONS_FULL -> "process.AdviceIT#aFullPortNeedsAHigherLimit";
           };
       assertTrue(

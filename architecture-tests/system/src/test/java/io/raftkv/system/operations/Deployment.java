@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.random.RandomGenerator;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
@@ -26,7 +27,7 @@ final class Deployment implements AutoCloseable {
   private final Features features;
   private final ClusterProcesses processes;
   private final Model model = new Model();
-  private final List<Site> sites = new ArrayList<>(); // the primary first
+  private final List<Site> sites = new CopyOnWriteArrayList<>(); // the primary first
   private final List<String> masterKeys = new ArrayList<>(); // the current one first
   private final List<String> journal = new ArrayList<>();
   private RandomGenerator random = new SplittableRandom(0);

@@ -24,7 +24,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /** Copies, compares and searches folders. */
-final class Folders {
+public final class Folders {
   private Folders() {}
 
   /** Returns the files below a path in the order of their names, even while they change. */
@@ -43,7 +43,7 @@ final class Folders {
   }
 
   /** Replaces a folder or a file with a copy of another one. */
-  static void copy(Path from, Path to) throws IOException {
+  public static void copy(Path from, Path to) throws IOException {
     ClusterNode.delete(to);
     try (Stream<Path> paths = Files.walk(from)) {
       for (Path path : paths.toList()) {

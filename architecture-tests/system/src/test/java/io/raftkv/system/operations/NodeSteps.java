@@ -196,7 +196,7 @@ record NodeSteps(Deployment deployment, Mistake mistake) {
     }
   }
 
-  private static void awaitReplicas(Site site) throws IOException {
+  static void awaitReplicas(Site site) throws IOException {
     if (site.hasShards()) {
       for (ClusterNode node : site.nodes()) {
         Await.until(

@@ -39,7 +39,9 @@ final class OperationsIT {
 
   private final long minutes = Long.getLong("raftkv.operations.minutes", 0); // 0 for one whole seed
 
-  /** The run of CI leaves the {@link SickSteps} to {@link SickSitesIT}. */
+  /**
+   * The run of CI leaves the {@link SickSteps} and {@link OversightSteps} to {@link SickSitesIT}.
+   */
   private final boolean isRunOfCi = minutes == 0 && Long.getLong("raftkv.operations.seed") == null;
 
   private final long end = System.nanoTime() + Duration.ofMinutes(minutes).toNanos();
@@ -87,8 +89,8 @@ final class OperationsIT {
     long logStart = Files.size(InProcessServer.LOG);
     long began = System.nanoTime();
     try (Deployment deployment = new Deployment(features, folder)) {
-      try {
-        takeSteps(deployment, random);
+      try (AlarmWatch alarms = new AlarmWatch(deployment)) {
+        takeSteps(deployment, alarms, random);
         System.out.printf(
             "seed %d passed in %d s: %s%n",
             seed, Duration.ofNanos(System.nanoTime() - began).toSeconds(), features);
@@ -112,7 +114,8 @@ final class OperationsIT {
     ClusterNode.delete(folder);
   }
 
-  private void takeSteps(Deployment deployment, SplittableRandom random) throws IOException {
+  private void takeSteps(Deployment deployment, AlarmWatch alarms, SplittableRandom random)
+      throws IOException {
     if (possibleSteps(deployment).isEmpty()) {
       return;
     }
@@ -130,6 +133,7 @@ final class OperationsIT {
       Instant past = useStore(deployment);
       step.take(deployment, mistake);
       deployment.checks().allNodes();
+      alarms.check();
       if (step.keepsHistory(mistake)) {
         deployment.checks().history(past);
       }
@@ -152,7 +156,7 @@ final class OperationsIT {
 
   private List<Step> possibleSteps(Deployment deployment) {
     return steps.stream()
-        .filter(step -> !isRunOfCi || (step != Step.WRONG_CLOCK && step != Step.SICK_DISK))
+        .filter(step -> !isRunOfCi || step.compareTo(Step.WRONG_CLOCK) < 0)
         .filter(step -> !possibleMistakes(deployment, step).isEmpty())
         .toList();
   }

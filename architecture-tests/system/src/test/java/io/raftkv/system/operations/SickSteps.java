@@ -15,7 +15,7 @@ import java.util.UUID;
 /** The faults of a machine that need no operator. The sick node runs as a process. */
 record SickSteps(Deployment deployment, Mistake mistake) {
   /** The time in which the status must name a fault, and another node must lead. */
-  private static final Duration PROMPTLY = Duration.ofSeconds(15);
+  static final Duration PROMPTLY = Duration.ofSeconds(15);
 
   private static final Duration TIME_TO_LIVE = Duration.ofMinutes(30);
   private static final List<Duration> CLOCK_ERRORS =
@@ -109,17 +109,41 @@ record SickSteps(Deployment deployment, Mistake mistake) {
                     }));
   }
 
-  private void slowDown(Site site, ClusterNode node, SickMachine machine) throws IOException {
-    Duration sync = Duration.ofMillis(pick(deployment.random(), List.of(200, 800, 2_000)));
-    deployment.note("the syncs of " + node + " take " + sync);
-    machine.slowDown(sync);
-    awaitAlarm(site, "node_slow");
+  /** Lets the disk with the values and snapshots hang, while that of the Raft log works. */
+  void hungDataDisk(Site site) throws IOException {
+    atLeader(
+        site,
+        (node, machine) -> {
+          deployment.note("the data's disk of " + node + " hangs");
+          machine.hangSyncsOf(node.name() + "/data/");
+          awaitAlarm(site, "disk_stalled");
+          if (site.nodes().size() > 1) {
+            awaitOtherLeader(site, node);
+          }
+          if (mistake == Mistake.KILL) {
+            node.kill();
+          }
+          machine.repair();
+          site.start();
+          deployment.clients().write();
+        });
+  }
+
+  private static void awaitOtherLeader(Site site, ClusterNode node) {
     ClusterNode asked =
         site.nodes().stream().filter(one -> !one.equals(node)).findFirst().orElseThrow();
     Await.until(
         PROMPTLY,
         "a healthy node leads",
         () -> !asked.client().get("/cluster/leader").json().text("leader_id").equals(node.name()));
+  }
+
+  private void slowDown(Site site, ClusterNode node, SickMachine machine) throws IOException {
+    Duration sync = Duration.ofMillis(pick(deployment.random(), List.of(200, 800, 2_000)));
+    deployment.note("the syncs of " + node + " take " + sync);
+    machine.slowDown(sync);
+    awaitAlarm(site, "node_slow");
+    awaitOtherLeader(site, node);
     deployment.clients().write();
     if (mistake == Mistake.KILL) {
       node.kill();

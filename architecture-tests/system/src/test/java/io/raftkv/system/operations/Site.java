@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -25,7 +26,7 @@ final class Site {
 
   private final Deployment deployment;
   private final String name;
-  private final List<ClusterNode> nodes = new ArrayList<>();
+  private final List<ClusterNode> nodes = new CopyOnWriteArrayList<>(); // AlarmWatch reads it
   private final Path backups;
   private boolean isCluster;
   private int added;

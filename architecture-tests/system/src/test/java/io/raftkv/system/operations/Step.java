@@ -28,7 +28,11 @@ enum Step {
   ERASE(KILL, REPEAT),
   ROTATE_KEY(KILL, REPEAT, MISSING_SETTING),
   WRONG_CLOCK(KILL),
-  SICK_DISK(KILL);
+  SICK_DISK(KILL),
+  HUNG_DATA_DISK(KILL),
+  FORGET_SETTING(KILL),
+  COPY_DIRECTORY(KILL),
+  EXPIRING_AUTHORITY;
 
   @SuppressWarnings("ImmutableEnumChecker") // the list is unmodifiable
   private final List<Mistake> mistakes;
@@ -46,12 +50,13 @@ enum Step {
         (mistake != OLD_NODE || hasPeers) && (mistake != MISSING_SETTING || encrypts);
     return (mistake == Mistake.NONE || mistakes.contains(mistake))
         && switch (this) {
-          case BACK_UP, REVERT, ERASE, WRONG_CLOCK, SICK_DISK -> true;
+          case BACK_UP, REVERT, ERASE, WRONG_CLOCK, SICK_DISK, HUNG_DATA_DISK -> true;
+          case EXPIRING_AUTHORITY -> primary.isCluster();
           case RESTORE, CONVERT -> fitsTool;
           case RECOVER -> fitsTool && primary.isCluster();
           case MIGRATE -> fitsTool && !primary.isCluster();
           case MOVE_NODE -> mistake != OLD_FOLDER || hasPeers || deployment.hasStandby();
-          case REPLACE_MEMBER, REPLACE_DISK -> hasPeers;
+          case REPLACE_MEMBER, REPLACE_DISK, FORGET_SETTING, COPY_DIRECTORY -> hasPeers;
           case REBUILD_STANDBY, PROMOTE, FAIL_OVER_AND_BACK -> deployment.hasStandby();
           case ROTATE_KEY -> encrypts;
         };
@@ -61,7 +66,8 @@ enum Step {
   boolean keepsHistory(Mistake mistake) {
     return switch (this) {
       case BACK_UP, MOVE_NODE, REPLACE_MEMBER, REPLACE_DISK, REBUILD_STANDBY, ROTATE_KEY -> true;
-      case WRONG_CLOCK, SICK_DISK -> true;
+      case WRONG_CLOCK, SICK_DISK, HUNG_DATA_DISK -> true;
+      case FORGET_SETTING, COPY_DIRECTORY, EXPIRING_AUTHORITY -> true;
       case REVERT -> mistake != KILL;
       case RESTORE, RECOVER, CONVERT, MIGRATE, PROMOTE, FAIL_OVER_AND_BACK, ERASE -> false;
     };
@@ -85,6 +91,10 @@ enum Step {
       case ROTATE_KEY -> new NodeSteps(deployment, mistake).rotateKey();
       case WRONG_CLOCK -> new SickSteps(deployment, mistake).wrongClock(anySite(deployment));
       case SICK_DISK -> new SickSteps(deployment, mistake).sickDisk(anySite(deployment));
+      case HUNG_DATA_DISK -> new SickSteps(deployment, mistake).hungDataDisk(anySite(deployment));
+      case FORGET_SETTING -> new OversightSteps(deployment, mistake).forgetSetting();
+      case COPY_DIRECTORY -> new OversightSteps(deployment, mistake).copyDirectory();
+      case EXPIRING_AUTHORITY -> new OversightSteps(deployment, mistake).expireAuthority();
     }
   }
 

@@ -10,7 +10,7 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
 /**
- * Fingerprints that let nodes compare their JWT secrets, without sending the secrets.
+ * Fingerprints that let nodes compare their secrets, without sending the secrets.
  *
  * <p>A fingerprint does not help to guess a secret. It has only 16 bits and never changes within a
  * cluster, so too many secrets have the same one; and to compute it for one guess takes 100,000
@@ -25,6 +25,7 @@ public final class SecretFingerprints {
 
   /** Returns the fingerprints of the secrets, in their order. Takes some tenths of a second. */
   public static List<String> of(List<String> secrets, UUID clusterId) {
+    // Earlier versions compare only this setting, and must get the same fingerprints.
     byte[] salt = ("raftkv auth.jwt_secret " + clusterId).getBytes(StandardCharsets.UTF_8);
     List<String> fingerprints = new ArrayList<>();
     try {

@@ -15,7 +15,7 @@ public final class EncryptionSettings {
 
   /** The sources of master keys. The first one has the current key. */
   public static final Setting<KeySources> KEY =
-      TABLE.plain(
+      TABLE.allOrNone(
           "encryption.key",
           new SettingType<>(
               "source,...",
@@ -25,8 +25,8 @@ public final class EncryptionSettings {
           "where the master key is: file:PATH, env:NAME, aws-kms:KEY or vault:URL; further sources"
               + " only decrypt");
 
-  private static final Setting<String> ENABLED =
-      TABLE.plain(
+  static final Setting<String> ENABLED =
+      TABLE.own(
           "encryption.enabled",
           SettingType.oneOf(AUTO, "true", "false"),
           AUTO,
@@ -34,7 +34,7 @@ public final class EncryptionSettings {
               + " that key, and false decrypts the files at the start");
 
   public static final Setting<Duration> CHECK_EVERY =
-      TABLE.plain(
+      TABLE.own(
           "encryption.check_every",
           SettingType.POSITIVE_DURATION,
           "1m0s",

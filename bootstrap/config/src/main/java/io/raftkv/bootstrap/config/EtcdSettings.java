@@ -22,14 +22,14 @@ public final class EtcdSettings {
   public static final long LEARNERS_MAX = 1_000;
 
   public static final Setting<Boolean> ENABLE_HTTP =
-      TABLE.plain(
+      TABLE.own(
           "server.enable_http",
           SettingType.BOOL,
           "true",
           "serve the HTTP API, with the console and RaftKV's own metrics");
 
   public static final Setting<List<ListenUrl>> LISTEN_URLS =
-      TABLE.plain(
+      TABLE.own(
           "etcd.listen_urls",
           ListenUrl.LIST,
           "",
@@ -37,136 +37,136 @@ public final class EtcdSettings {
               + " http:// never asks for a certificate; unix:// and unixs:// name sockets");
 
   public static final Setting<List<ListenUrl>> METRICS_URLS =
-      TABLE.plain(
+      TABLE.own(
           "etcd.metrics_urls",
           ListenUrl.LIST,
           "",
           "further URLs that serve only etcd's /metrics, /health, /livez and /readyz");
 
   public static final Setting<List<ListenUrl>> HTTP_URLS =
-      TABLE.plain(
+      TABLE.own(
           "etcd.http_urls",
           ListenUrl.LIST,
           "",
           "URLs for HTTP alone; etcd.listen_urls then serve only gRPC");
   public static final Setting<Boolean> GATEWAY =
-      TABLE.plain(
+      TABLE.own(
           "etcd.gateway", SettingType.BOOL, "true", "also serve etcd's API as JSON over HTTP");
   public static final Setting<List<String>> CORS_ORIGINS =
-      TABLE.plain(
+      TABLE.own(
           "etcd.cors_origins",
           EdgeTypes.TEXTS,
           "",
           "origins whose scripts may call these ports; * allows all");
   public static final Setting<List<String>> ALLOWED_HOSTS =
-      TABLE.plain(
+      TABLE.own(
           "etcd.allowed_hosts",
           EdgeTypes.TEXTS,
           "*",
           "the host names that HTTP requests without TLS may use");
   public static final Setting<Long> MAX_STREAMS =
-      TABLE.plain(
+      TABLE.own(
           "etcd.max_streams",
           SettingType.number("calls", 1, STREAMS_MAX),
           "20000",
           "the most concurrent calls of one gRPC connection");
   public static final Setting<Duration> KEEPALIVE_MIN_TIME =
-      TABLE.plain(
+      TABLE.own(
           "etcd.keepalive_min_time",
           SettingType.POSITIVE_DURATION,
           "5s",
           "a client that pings more often is disconnected");
   public static final Setting<Duration> KEEPALIVE_INTERVAL =
-      TABLE.plain(
+      TABLE.own(
           "etcd.keepalive_interval",
           SettingType.POSITIVE_DURATION,
           "30s",
           "the idle time after which a client is pinged");
   public static final Setting<Duration> KEEPALIVE_TIMEOUT =
-      TABLE.plain(
+      TABLE.own(
           "etcd.keepalive_timeout",
           SettingType.POSITIVE_DURATION,
           "20s",
           "how long a client may take to answer a ping");
   public static final Setting<Long> BCRYPT_COST =
-      TABLE.plain(
+      TABLE.shared(
           "auth.bcrypt_cost",
           SettingType.number("cost", 4, 31),
           "10",
           "the cost of new password hashes; each step doubles the time of a login");
   public static final Setting<Long> MAX_REQUEST_BYTES =
-      TABLE.plain(
+      TABLE.shared(
           "etcd.max_request_bytes",
           SettingType.size(1, REQUEST_BYTES_MAX),
           Long.toString(REQUEST_BYTES_DEFAULT),
           "the largest write of a client of etcd, in bytes; the same on all nodes");
 
   public static final Setting<List<ListenUrl>> ADVERTISE_URLS =
-      TABLE.plain(
+      TABLE.own(
           "etcd.advertise_urls",
           ListenUrl.LIST,
           "",
           "this node's URLs for clients in etcd's list of members; if empty, the first "
               + "one that it listens on");
   public static final Setting<List<ListenUrl>> ADVERTISE_PEER_URLS =
-      TABLE.plain(
+      TABLE.own(
           "etcd.advertise_peer_urls",
           ListenUrl.LIST,
           "",
           "this node's peer URLs in that list, with raft.raft_addr among them; if empty, "
               + "only that");
   public static final Setting<Long> MAX_TXN_OPS =
-      TABLE.plain(
+      TABLE.shared(
           "etcd.max_txn_ops",
           SettingType.number("operations", 1, TXN_OPS_MAX),
           "128",
           "the most comparisons, or operations of one branch, in a transaction");
   public static final Setting<Long> MAX_LEARNERS =
-      TABLE.plain(
+      TABLE.shared(
           "etcd.max_learners",
           SettingType.number("learners", 0, LEARNERS_MAX),
           "1",
           "the number of learners from which etcd's API adds no more");
   public static final Setting<Duration> PROGRESS_INTERVAL =
-      TABLE.plain(
+      TABLE.own(
           "etcd.progress_interval",
           SettingType.POSITIVE_DURATION,
           "5s",
           "how often an idle watch that asks for it is told the revision");
   public static final Setting<Boolean> CERTIFICATE_LOGINS =
-      TABLE.plain(
+      TABLE.shared(
           "etcd.certificate_logins",
           SettingType.BOOL,
           "true",
           "whether the common name in a client's certificate logs that user in on these ports");
   public static final Setting<Optional<Path>> TOKEN_KEY_FILE =
-      TABLE.plain(
+      TABLE.allOrNone(
           "etcd.token_key_file",
           EdgeTypes.OPTIONAL_PATH,
           "",
           "the public key or certificate of another issuer whose tokens these ports accept");
   public static final Setting<String> TOKEN_ALGORITHM =
-      TABLE.plain(
+      TABLE.shared(
           "etcd.token_algorithm",
           SettingType.oneOf(
               "rs256", "rs384", "rs512", "ps256", "ps384", "ps512", "es256", "es384", "es512"),
           "rs256",
           "the algorithm of that issuer's signatures");
   public static final Setting<Boolean> STRICT_RECONFIG =
-      TABLE.plain(
+      TABLE.shared(
           "etcd.strict_reconfig_check",
           SettingType.BOOL,
           "false",
           "whether etcd's API changes members only while enough of them are steadily connected");
   public static final Setting<Boolean> RENEW_TOKENS =
-      TABLE.plain(
+      TABLE.shared(
           "etcd.renew_tokens",
           SettingType.BOOL,
           "true",
           "whether a token from a login on these ports lasts as long as it is used there");
 
   public static final Setting<String> NAME =
-      TABLE.plain(
+      TABLE.own(
           "etcd.name",
           SettingType.TEXT,
           "",

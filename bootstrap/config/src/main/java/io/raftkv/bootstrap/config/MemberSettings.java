@@ -9,40 +9,40 @@ public final class MemberSettings {
   static final SettingTable TABLE = new SettingTable();
 
   public static final Setting<List<HostPort>> LISTEN_ADDRS =
-      TABLE.plain(
+      TABLE.own(
           "raft.listen_addrs",
           SettingType.ADDRESS.list(),
           "",
           "where the node listens to other nodes; if empty, at raft.raft_addr, or on all "
               + "interfaces if that has a name");
   public static final Setting<String> CLUSTER_NAME =
-      TABLE.plain(
+      TABLE.own(
           "raft.cluster_name",
           SettingType.TEXT,
           "",
           "keeps new clusters with the same raft.initial_cluster apart; the same on all "
               + "first members");
   public static final Setting<Boolean> AWAIT_ADMISSION =
-      TABLE.plain(
+      TABLE.own(
           "raft.await_admission",
           SettingType.BOOL,
           "false",
           "without data, wait until an admin adds this node to a cluster");
   public static final Setting<Boolean> LEARNER =
-      TABLE.plain(
+      TABLE.own(
           "raft.learner",
           SettingType.BOOL,
           "false",
           "join through raft.join_addr as a learner, which serves clients but does not " + "vote");
   public static final Setting<Boolean> STOP_WHEN_REMOVED =
-      TABLE.plain(
+      TABLE.own(
           "raft.stop_when_removed",
           SettingType.BOOL,
           "false",
           "end the process once the node is removed from its cluster");
 
   public static final Setting<String> LEADER_PREFERENCE =
-      TABLE.plain(
+      TABLE.own(
           "raft.leader_preference",
           SettingType.oneOf("prefer", "neutral", "avoid"),
           "neutral",

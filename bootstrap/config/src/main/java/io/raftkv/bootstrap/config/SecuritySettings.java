@@ -30,14 +30,21 @@ public final class SecuritySettings {
   /** Returns the settings that other members must not omit. Optional credentials do not count. */
   public static List<String> mandatory(Configuration configuration) {
     boolean allowsAnonymous = TransitionSettings.allowsAnonymous(configuration);
-    return inForce(configuration).stream()
+    Stream<String> encrypting =
+        Stream.of(
+                EncryptionSettings.isEnabled(configuration) ? EncryptionSettings.KEY.name() : "",
+                configuration.text(BackupSettings.RECIPIENTS).isEmpty()
+                    ? ""
+                    : BackupSettings.RECIPIENTS.name())
+            .filter(name -> !name.isEmpty());
+    return Stream.concat(inForce(configuration).stream(), encrypting)
         .filter(name -> !(allowsAnonymous && name.equals(Settings.AUTH_ENABLED.name())))
         .toList();
   }
 
   /** Returns advice for each of these settings that is left out, instead of being switched off. */
   public static List<String> missing(Configuration configuration, Collection<String> names) {
-    return applicable(configuration)
+    return Stream.concat(applicable(configuration), ofFiles(configuration))
         .filter(setting -> names.contains(setting.name()) && !configuration.isSet(setting))
         .map(
             setting ->
@@ -47,6 +54,18 @@ public final class SecuritySettings {
                         EnvironmentSource.variable(setting.name()),
                         setting.defaultText()))
         .toList();
+  }
+
+  /** Returns the settings without which this node would write the keys to a disk in the clear. */
+  private static Stream<Setting<?>> ofFiles(Configuration configuration) {
+    Stream.Builder<Setting<?>> settings = Stream.builder();
+    if (!configuration.isSet(EncryptionSettings.ENABLED)) {
+      settings.add(EncryptionSettings.KEY);
+    }
+    if (configuration.value(BackupSettings.TO).isPresent()) {
+      settings.add(BackupSettings.RECIPIENTS);
+    }
+    return settings.build();
   }
 
   /** Leaves out the settings that only narrow another one that is off. */

@@ -7,10 +7,23 @@ package io.raftkv.bootstrap.config;
  * @param defaultText the value without any configuration
  * @param help one line for operators
  * @param kind whether the value is a secret
+ * @param scope whether the members of a cluster must agree on it
  */
 @SuppressWarnings("exports") // other modules need no types, only values
 public record Setting<T>(
-    String name, SettingType<T> type, String defaultText, String help, Kind kind) {
+    String name, SettingType<T> type, String defaultText, String help, Kind kind, Scope scope) {
+  /**
+   * The ways in which a setting concerns the other members. {@link SharedSettings} compares them.
+   */
+  public enum Scope {
+    /** Each node has its own value. */
+    NODE,
+    /** All members need the same value. */
+    CLUSTER,
+    /** Each node has its own value, such as a file, but all members need one if any has one. */
+    ALL_OR_NONE
+  }
+
   public enum Kind {
     PLAIN,
     SECRET

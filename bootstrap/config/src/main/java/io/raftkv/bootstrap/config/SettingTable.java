@@ -1,6 +1,7 @@
 package io.raftkv.bootstrap.config;
 
 import io.raftkv.bootstrap.config.Setting.Kind;
+import io.raftkv.bootstrap.config.Setting.Scope;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -40,12 +41,20 @@ final class SettingTable {
 
   private final List<Setting<?>> settings = new ArrayList<>();
 
-  <T> Setting<T> plain(String name, SettingType<T> type, String defaultText, String help) {
-    return added(new Setting<>(name, type, defaultText, help, Kind.PLAIN));
+  <T> Setting<T> own(String name, SettingType<T> type, String defaultText, String help) {
+    return added(new Setting<>(name, type, defaultText, help, Kind.PLAIN, Scope.NODE));
   }
 
-  <T> Setting<T> secret(String name, SettingType<T> type, String help) {
-    return added(new Setting<>(name, type, "", help, Kind.SECRET));
+  <T> Setting<T> shared(String name, SettingType<T> type, String defaultText, String help) {
+    return added(new Setting<>(name, type, defaultText, help, Kind.PLAIN, Scope.CLUSTER));
+  }
+
+  <T> Setting<T> allOrNone(String name, SettingType<T> type, String defaultText, String help) {
+    return added(new Setting<>(name, type, defaultText, help, Kind.PLAIN, Scope.ALL_OR_NONE));
+  }
+
+  <T> Setting<T> secret(Scope scope, String name, SettingType<T> type, String help) {
+    return added(new Setting<>(name, type, "", help, Kind.SECRET, scope));
   }
 
   private <T> Setting<T> added(Setting<T> setting) {

@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.config;
 import io.raftkv.adapters.http.options.CorsOrigins;
 import io.raftkv.adapters.http.options.TrustedProxies;
 import io.raftkv.bootstrap.access.BucketRateLimiter;
+import io.raftkv.bootstrap.config.Setting.Scope;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -14,31 +15,31 @@ public final class Settings {
   private static final SettingTable TABLE = new SettingTable();
 
   public static final Setting<HostPort> HTTP_ADDR =
-      plain(
+      TABLE.own(
           "server.http_addr",
           SettingType.ADDRESS,
           ":8080",
           "the address for HTTP; without a host, all interfaces");
 
   public static final Setting<HostPort> GRPC_ADDR =
-      plain(
+      TABLE.own(
           "server.grpc_addr",
           SettingType.ADDRESS,
           ":9090",
           "the address for gRPC; without a host, all interfaces");
 
   public static final Setting<Boolean> ENABLE_GRPC =
-      plain("server.enable_grpc", SettingType.BOOL, "true", "serve gRPC");
+      TABLE.own("server.enable_grpc", SettingType.BOOL, "true", "serve gRPC");
 
   public static final Setting<TrustedProxies> TRUSTED_PROXIES =
-      plain(
+      TABLE.own(
           "server.trusted_proxies",
           EdgeTypes.PROXIES,
           "",
           "addresses and CIDR blocks of proxies whose X-Forwarded-For header is trusted");
 
   public static final Setting<CorsOrigins> CORS_ORIGINS =
-      plain(
+      TABLE.own(
           "server.cors_origins",
           EdgeTypes.ORIGINS,
           "",
@@ -46,83 +47,84 @@ public final class Settings {
               + " all");
 
   public static final Setting<Boolean> WAL_BATCH_ENABLED =
-      plain(
+      TABLE.own(
           "wal.batch_enabled",
           SettingType.BOOL,
           "true",
           "let concurrent writes share one sync to disk");
 
   public static final Setting<Long> WAL_BATCH_SIZE =
-      plain(
+      TABLE.own(
           "wal.batch_size",
           SettingType.number("writes", 1, 100_000),
           "100",
           "the largest number of writes in one log entry");
 
   public static final Setting<Long> WAL_BATCH_BYTES =
-      plain(
+      TABLE.own(
           "wal.batch_bytes",
           SettingType.size(1, 64L << 20),
           "1048576",
           "the largest size of one log entry, in bytes");
 
   public static final Setting<Duration> WAL_BATCH_WAIT_TIME =
-      plain(
+      TABLE.own(
           "wal.batch_wait_time",
           SettingType.DURATION,
           "10ms",
           "how long writes may gather in a batch while the disk is busy");
 
   public static final Setting<Long> WAL_SEGMENT_SIZE =
-      plain(
+      TABLE.own(
           "wal.segment_size",
           SettingType.size(1 << 20, 1 << 30),
           "67108864",
           "the size of a log segment, in bytes");
 
   public static final Setting<Boolean> WAL_COMPACTION_ENABLED =
-      plain(
+      TABLE.own(
           "wal.compaction_enabled",
           SettingType.BOOL,
           "true",
           "delete log entries once both stored snapshots hold them");
 
   public static final Setting<Long> WAL_COMPACTION_MARGIN =
-      plain(
+      TABLE.own(
           "wal.compaction_margin",
           SettingType.number("entries", 0, Long.MAX_VALUE),
           "100",
           "how many log entries are kept although both stored snapshots hold them");
 
   public static final Setting<Boolean> CACHE_ENABLED =
-      plain("cache.enabled", SettingType.BOOL, "true", "cache the results of reads of single keys");
+      TABLE.own(
+          "cache.enabled", SettingType.BOOL, "true", "cache the results of reads of single keys");
 
   public static final Setting<Long> CACHE_MAX_SIZE =
-      plain(
+      TABLE.own(
           "cache.max_size",
           SettingType.number("entries", 0, Long.MAX_VALUE),
           "10000",
           "the largest number of keys in the cache");
 
   public static final Setting<Duration> CACHE_TTL =
-      plain(
+      TABLE.own(
           "cache.ttl",
           SettingType.DURATION,
           "0s",
           "how long a key stays in the cache; 0 means no limit");
 
   public static final Setting<Optional<HostPort>> ETCD_ADDR =
-      plain(
+      TABLE.own(
           "etcd.addr",
           EdgeTypes.OPTIONAL_ADDRESS,
           "",
           "the address for clients of etcd, such as :2379; if empty, they are not served");
 
   public static final Setting<Path> DATA_DIR =
-      plain("storage.data_dir", SettingType.PATH, "./data", "the folder for all data");
+      TABLE.own("storage.data_dir", SettingType.PATH, "./data", "the folder for all data");
 
   public static final Setting<Boolean> SYNC_ON_WRITE =
-      plain(
+      TABLE.shared(
           "storage.sync_on_write",
           SettingType.BOOL,
           "true",
@@ -130,7 +132,7 @@ public final class Settings {
               + " writes");
 
   public static final Setting<Duration> LEASE_CHECKPOINT_INTERVAL =
-      plain(
+      TABLE.shared(
           "storage.lease_checkpoint_interval",
           SettingType.INTERVAL_OR_NEVER,
           "0s",
@@ -138,7 +140,7 @@ public final class Settings {
               + " so that restarts and new leaders keep it; at least 1s, or 0 for never");
 
   public static final Setting<Optional<Duration>> HISTORY_RETENTION =
-      plain(
+      TABLE.shared(
           "storage.history_retention",
           SettingType.DURATION.orAuto(),
           SettingType.AUTO,
@@ -146,7 +148,7 @@ public final class Settings {
               + " and else never");
 
   public static final Setting<Optional<Long>> HISTORY_REVISIONS =
-      plain(
+      TABLE.shared(
           "storage.history_revisions",
           SettingType.number("revisions", 0, Long.MAX_VALUE).orAuto(),
           SettingType.AUTO,
@@ -154,7 +156,7 @@ public final class Settings {
               + " else 100000");
 
   public static final Setting<Long> HISTORY_BYTES =
-      plain(
+      TABLE.own(
           "storage.history_bytes",
           SettingType.size(0, Long.MAX_VALUE),
           "67108864",
@@ -163,7 +165,7 @@ public final class Settings {
               + " above 0, the default is 256 MiB");
 
   public static final Setting<Long> QUOTA_BYTES =
-      plain(
+      TABLE.shared(
           "storage.quota_bytes",
           SettingType.size(0, Long.MAX_VALUE),
           "0",
@@ -171,7 +173,7 @@ public final class Settings {
               + " it, writes that add data are refused; 0 means as much as the heap allows");
 
   public static final Setting<Optional<Long>> DISK_QUOTA_BYTES =
-      plain(
+      TABLE.shared(
           "storage.disk_quota_bytes",
           SettingType.size(0, 1L << 50).orAuto(),
           SettingType.AUTO,
@@ -181,14 +183,14 @@ public final class Settings {
               + " for a folder that has had values on disk, and else 0");
 
   public static final Setting<Duration> ERASE_INTERVAL =
-      plain(
+      TABLE.shared(
           "storage.erase_interval",
           SettingType.DURATION,
           "168h",
           "how often a node with values on disk erases the old values there; 0 means never");
 
   public static final Setting<Boolean> DEFRAG_KEEPS_HISTORY =
-      plain(
+      TABLE.shared(
           "storage.defrag_keeps_history",
           SettingType.BOOL,
           "false",
@@ -196,45 +198,45 @@ public final class Settings {
               + " which ends the undo of it");
 
   public static final Setting<Long> SCRUB_BYTES_PER_SECOND =
-      plain(
+      TABLE.own(
           "storage.scrub_bytes_per_second",
           SettingType.size(0, 1L << 40),
           "4194304",
           "how fast a node reads its values on disk to find damage, once a day; 0 means never");
 
   public static final Setting<Optional<Long>> SNAPSHOT_EVERY =
-      plain(
+      TABLE.own(
           "storage.snapshot_every",
           SettingType.number("writes", 1, Long.MAX_VALUE).orAuto(),
           SettingType.AUTO,
           "about how many writes there are between snapshots; auto goes by the size of the log");
 
   public static final Setting<Boolean> RAFT_ENABLED =
-      plain("raft.enabled", SettingType.BOOL, "false", "run as a node of a cluster");
+      TABLE.own("raft.enabled", SettingType.BOOL, "false", "run as a node of a cluster");
 
   public static final Setting<String> NODE_ID =
-      plain(
+      TABLE.own(
           "raft.node_id",
           SettingType.NODE_ID,
           "node1",
           "this node's name in the cluster, different on every node");
 
   public static final Setting<HostPort> RAFT_ADDR =
-      plain(
+      TABLE.own(
           "raft.raft_addr",
           SettingType.ADDRESS,
           "localhost:7000",
           "the address at which other nodes reach this one; clients do not use it");
 
   public static final Setting<Path> RAFT_DIR =
-      plain(
+      TABLE.own(
           "raft.raft_dir",
           SettingType.PATH,
           "./data/raft",
           "the folder of the Raft log; if only storage.data_dir is set, the folder raft in it");
 
   public static final Setting<Boolean> BOOTSTRAP =
-      plain(
+      TABLE.own(
           "raft.bootstrap",
           SettingType.BOOL,
           "false",
@@ -242,7 +244,7 @@ public final class Settings {
               + " data");
 
   public static final Setting<List<String>> JOIN_ADDR =
-      plain(
+      TABLE.own(
           "raft.join_addr",
           SettingType.URLS,
           "",
@@ -250,21 +252,22 @@ public final class Settings {
               + " the node has its data");
 
   public static final Setting<Map<String, String>> INITIAL_CLUSTER =
-      plain(
+      TABLE.own(
           "raft.initial_cluster",
           SettingType.MEMBERS,
           "",
           "all first members of a new cluster, the same list on each of them; start them together");
 
   public static final Setting<String> CLUSTER_TOKEN =
-      secret(
+      TABLE.secret(
+          Scope.CLUSTER,
           "raft.cluster_token",
           SettingType.TOKEN,
           "the secret with which a node may join without an admin's credentials; if it is set and"
               + " auth.enabled is false, no node joins without it");
 
   public static final Setting<Duration> HEARTBEAT_TIMEOUT =
-      plain(
+      TABLE.shared(
           "raft.heartbeat_timeout",
           SettingType.POSITIVE_DURATION,
           "1.8s",
@@ -273,7 +276,7 @@ public final class Settings {
               + " limits for slow syncs grow with it");
 
   public static final Setting<Duration> ELECTION_TIMEOUT =
-      plain(
+      TABLE.shared(
           "raft.election_timeout",
           SettingType.POSITIVE_DURATION,
           "2.4s",
@@ -281,37 +284,40 @@ public final class Settings {
               + " leader; more than raft.heartbeat_timeout");
 
   public static final Setting<Boolean> AUTH_ENABLED =
-      plain("auth.enabled", SettingType.BOOL, "false", "require credentials from clients");
+      TABLE.shared("auth.enabled", SettingType.BOOL, "false", "require credentials from clients");
 
   public static final Setting<List<String>> JWT_SECRET =
-      secret(
+      TABLE.secret(
+          Scope.CLUSTER,
           "auth.jwt_secret",
           SettingType.SECRETS,
           "the secret that signs tokens, the same on all nodes: 32 random bytes or more; of"
               + " several, the first signs and all verify");
 
   public static final Setting<Duration> TOKEN_EXPIRY =
-      plain(
+      TABLE.shared(
           "auth.token_expiry",
           SettingType.POSITIVE_DURATION,
           "1h0m0s",
           "how long a token is valid, in whole seconds");
 
   public static final Setting<String> ADMIN_KEY =
-      secret(
+      TABLE.secret(
+          Scope.NODE,
           "auth.admin_key",
           SettingType.TOKEN,
           "an API key for the first user, admin; ignored once there are users");
 
   public static final Setting<String> ADMIN_PASSWORD =
-      secret(
+      TABLE.secret(
+          Scope.NODE,
           "auth.admin_password",
           SettingType.TEXT,
           "the password of the first user, admin; ignored once there are users, except with"
               + " auth.reset_admin");
 
   public static final Setting<Boolean> RESET_ADMIN =
-      plain(
+      TABLE.own(
           "auth.reset_admin",
           SettingType.BOOL,
           "false",
@@ -319,21 +325,21 @@ public final class Settings {
               + " auth.admin_password");
 
   public static final Setting<Boolean> TLS_ENABLED =
-      plain(
+      TABLE.shared(
           "tls.enabled",
           SettingType.BOOL,
           "false",
           "accept only TLS connections; nodes of a cluster then check each other's certificates");
 
   public static final Setting<Path> TLS_CERTIFICATE =
-      plain(
+      TABLE.own(
           "tls.cert_file",
           SettingType.PATH,
           "certs/server-cert.pem",
           "the server's certificate and any intermediate ones; read again when the file changes");
 
   public static final Setting<Path> TLS_KEY =
-      plain(
+      TABLE.own(
           "tls.key_file",
           SettingType.PATH,
           "certs/server-key.pem",
@@ -341,7 +347,7 @@ public final class Settings {
               + " format");
 
   public static final Setting<Path> TLS_CA_FILE =
-      plain(
+      TABLE.own(
           "tls.ca_file",
           SettingType.PATH,
           "certs/ca-cert.pem",
@@ -349,109 +355,102 @@ public final class Settings {
               + " with tls.enable_mtls");
 
   public static final Setting<Boolean> TLS_CLIENTS =
-      plain(
+      TABLE.shared(
           "tls.enable_mtls", SettingType.BOOL, "false", "require a certificate from every client");
 
   public static final Setting<Boolean> STRICT_TRANSPORT =
-      plain(
+      TABLE.own(
           "tls.strict_transport",
           SettingType.BOOL,
           "false",
           "make browsers use only HTTPS for this host, at all of its ports, for a year");
 
   public static final Setting<String> LOG_LEVEL =
-      plain(
+      TABLE.own(
           "observability.log_level",
           SettingType.oneOf("trace", "debug", "info", "warn", "error"),
           "info",
           "the lowest level that is logged");
 
   public static final Setting<String> LOG_FORMAT =
-      plain(
+      TABLE.own(
           "observability.log_format",
           SettingType.oneOf("json", "text"),
           "json",
           "the format of log lines; if it is not set, a terminal gets text");
 
   public static final Setting<Optional<Path>> AUDIT_FILE =
-      plain(
+      TABLE.own(
           "observability.audit_file",
           EdgeTypes.ROLLED_FILE,
           "",
           "the file of the audit log; if empty, audit events go to the server's log");
 
   public static final Setting<Boolean> METRICS_ENABLED =
-      plain("observability.metrics_enabled", SettingType.BOOL, "true", "serve metrics at /metrics");
+      TABLE.own(
+          "observability.metrics_enabled", SettingType.BOOL, "true", "serve metrics at /metrics");
 
   public static final Setting<Boolean> METRICS_AUTH =
-      plain(
+      TABLE.shared(
           "observability.metrics_auth",
           SettingType.BOOL,
           "false",
           "require credentials for /metrics too, if auth.enabled is true");
 
   public static final Setting<Boolean> UI_ENABLED =
-      plain("observability.ui_enabled", SettingType.BOOL, "true", "serve the web console at /ui");
+      TABLE.own(
+          "observability.ui_enabled", SettingType.BOOL, "true", "serve the web console at /ui");
 
   public static final Setting<Duration> READ_TIMEOUT =
-      plain(
+      TABLE.own(
           "performance.read_timeout",
           SettingType.POSITIVE_DURATION,
           "10s",
           "how long a client may take to send a request");
 
   public static final Setting<Duration> WRITE_TIMEOUT =
-      plain(
+      TABLE.own(
           "performance.write_timeout",
           SettingType.POSITIVE_DURATION,
           "10s",
           "how long a response may make no progress, and a write may wait for its outcome");
 
   public static final Setting<Long> MAX_REQUEST_SIZE =
-      plain(
+      TABLE.shared(
           "performance.max_request_size",
           SettingType.size(1, 8 << 20),
           "1048576",
           "the largest body of a request, in bytes");
 
   public static final Setting<Long> MAX_KEY_SIZE =
-      plain(
+      TABLE.shared(
           "performance.max_key_size",
           SettingType.size(1, 65_535),
           "4096",
           "the longest key, in bytes");
 
   public static final Setting<Long> MAX_CONNECTIONS =
-      plain(
+      TABLE.own(
           "performance.max_connections",
           SettingType.number("connections", 1, 1_000_000),
           "10000",
           "the largest number of open connections, for HTTP, gRPC and clients of etcd each");
 
   public static final Setting<Boolean> ENABLE_RATE_LIMIT =
-      plain(
+      TABLE.own(
           "performance.enable_rate_limit",
           SettingType.BOOL,
           "false",
           "refuse a client's requests beyond performance.rate_limit");
 
   public static final Setting<Long> RATE_LIMIT =
-      plain(
+      TABLE.own(
           "performance.rate_limit",
           SettingType.number("requests/s", 1, BucketRateLimiter.RATE_MAX),
           "1000",
           "how many requests each client may send in a second, and at once");
 
   private Settings() {}
-
-  private static <T> Setting<T> plain(
-      String name, SettingType<T> type, String defaultText, String help) {
-    return TABLE.plain(name, type, defaultText, help);
-  }
-
-  private static <T> Setting<T> secret(String name, SettingType<T> type, String help) {
-    return TABLE.secret(name, type, help);
-  }
 
   /** Returns all settings, those of other classes too, in the order of the help. */
   public static List<Setting<?>> all() {

@@ -4,6 +4,7 @@ import io.raftkv.adapters.backup.AgeIdentities;
 import io.raftkv.adapters.backup.BackupLocation;
 import io.raftkv.adapters.backup.S3Access;
 import io.raftkv.application.port.MalformedBytesException;
+import io.raftkv.bootstrap.config.Setting.Scope;
 import io.raftkv.bootstrap.problem.IoReason;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,35 +19,36 @@ public final class StandbySettings {
   static final SettingTable TABLE = new SettingTable();
 
   public static final Setting<List<String>> PEER =
-      TABLE.plain(
+      TABLE.allOrNone(
           "standby.peer", SettingType.URLS, "", "the HTTP or HTTPS URLs of the other site's nodes");
 
   public static final Setting<String> API_KEY =
       TABLE.secret(
+          Scope.ALL_OR_NONE,
           "standby.api_key",
           SettingType.TOKEN,
           "the API key of an admin of the primary, the same at both sites");
 
   public static final Setting<Optional<Path>> CA_FILE =
-      TABLE.plain(
+      TABLE.own(
           "standby.ca_file",
           EdgeTypes.OPTIONAL_PATH,
           "",
           "the authorities that sign the other site's certificates; if empty, those of Java");
 
   public static final Setting<Optional<Path>> CERT_FILE =
-      TABLE.plain(
+      TABLE.own(
           "standby.cert_file",
           EdgeTypes.OPTIONAL_PATH,
           "",
           "a client certificate, if the other site requires one");
 
   public static final Setting<Optional<Path>> KEY_FILE =
-      TABLE.plain(
+      TABLE.own(
           "standby.key_file", EdgeTypes.OPTIONAL_PATH, "", "the private key of that certificate");
 
   public static final Setting<Optional<BackupLocation>> FROM =
-      TABLE.plain(
+      TABLE.allOrNone(
           "standby.from",
           BackupTypes.LOCATION,
           "",
@@ -54,28 +56,28 @@ public final class StandbySettings {
               + " reads the changes there instead of at standby.peer");
 
   public static final Setting<Optional<Path>> IDENTITY_FILE =
-      TABLE.plain(
+      TABLE.allOrNone(
           "standby.identity_file",
           EdgeTypes.OPTIONAL_PATH,
           "",
           "the file with the age secret key that decrypts standby.from");
 
   static final Setting<String> S3_ENDPOINT =
-      TABLE.plain(
+      TABLE.allOrNone(
           "standby.s3_endpoint",
           SettingType.URL,
           "",
           "the URL of the S3-compatible storage of standby.from; if empty, Amazon's");
 
   static final Setting<String> S3_REGION =
-      TABLE.plain(
+      TABLE.allOrNone(
           "standby.s3_region",
           SettingType.TOKEN,
           "",
           "the region of that bucket; if empty, that of AWS_REGION or ~/.aws");
 
   static final Setting<Boolean> S3_VIRTUAL_HOSTED =
-      TABLE.plain(
+      TABLE.shared(
           "standby.s3_virtual_hosted",
           SettingType.BOOL,
           "false",

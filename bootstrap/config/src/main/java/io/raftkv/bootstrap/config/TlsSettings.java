@@ -14,129 +14,129 @@ public final class TlsSettings {
   private static final SettingType<String> VERSION = SettingType.oneOf("1.2", "1.3");
 
   public static final Setting<String> MIN_VERSION =
-      TABLE.plain(
+      TABLE.shared(
           "tls.min_version",
           VERSION,
           "1.2",
           "the oldest version of TLS for clients; peers always use 1.3");
   public static final Setting<String> MAX_VERSION =
-      TABLE.plain("tls.max_version", VERSION, "1.3", "the newest version of TLS for clients");
+      TABLE.own("tls.max_version", VERSION, "1.3", "the newest version of TLS for clients");
   public static final Setting<List<String>> CIPHER_SUITES =
-      TABLE.plain(
+      TABLE.own(
           "tls.cipher_suites",
           EdgeTypes.TEXTS,
           "",
           "the cipher suites that clients of TLS 1.2 may use; if empty, the JDK's");
   public static final Setting<Optional<Path>> CRL_FILE =
-      TABLE.plain(
+      TABLE.allOrNone(
           "tls.crl_file",
           EdgeTypes.OPTIONAL_PATH,
           "",
           "a list of revoked certificates of clients, PEM or DER; read again when the "
               + "file changes");
   public static final Setting<List<String>> CLIENT_HOSTS =
-      TABLE.plain(
+      TABLE.allOrNone(
           "tls.client_hosts",
           EdgeTypes.TEXTS,
           "",
           "if set, a client's certificate must name one of these hosts");
   public static final Setting<Boolean> SELF_SIGNED =
-      TABLE.plain(
+      TABLE.own(
           "tls.self_signed",
           SettingType.BOOL,
           "false",
           "show clients a certificate that is made at each start, and that nobody can " + "verify");
   public static final Setting<Boolean> START_IF_INVALID =
-      TABLE.plain(
+      TABLE.own(
           "tls.start_if_invalid",
           SettingType.BOOL,
           "false",
           "start although the node's own certificate has expired or would be refused, and log"
               + " an error");
   public static final Setting<Optional<Boolean>> PEER_ENABLED =
-      TABLE.plain(
+      TABLE.shared(
           "tls.peer_enabled",
           SettingType.BOOL.orAuto(),
           "auto",
           "whether nodes use TLS between them; auto follows tls.enabled");
   public static final Setting<Optional<Path>> PEER_CERTIFICATE =
-      TABLE.plain(
+      TABLE.own(
           "tls.peer_cert_file",
           EdgeTypes.OPTIONAL_PATH,
           "",
           "the certificate for other nodes; if empty, tls.cert_file");
   public static final Setting<Optional<Path>> PEER_KEY =
-      TABLE.plain(
+      TABLE.own(
           "tls.peer_key_file",
           EdgeTypes.OPTIONAL_PATH,
           "",
           "the private key of that certificate; if empty, tls.key_file");
   public static final Setting<Optional<Path>> PEER_CA_FILE =
-      TABLE.plain(
+      TABLE.own(
           "tls.peer_ca_file",
           EdgeTypes.OPTIONAL_PATH,
           "",
           "the authorities that sign the certificates of nodes; if empty, tls.ca_file");
   public static final Setting<Optional<Path>> PEER_CRL_FILE =
-      TABLE.plain(
+      TABLE.allOrNone(
           "tls.peer_crl_file",
           EdgeTypes.OPTIONAL_PATH,
           "",
           "a list of revoked certificates of nodes");
   public static final Setting<List<String>> PEER_NAMES =
-      TABLE.plain(
+      TABLE.allOrNone(
           "tls.peer_names",
           EdgeTypes.TEXTS,
           "",
           "if set, a node's certificate must have one of these common names");
   public static final Setting<List<String>> PEER_HOSTS =
-      TABLE.plain(
+      TABLE.allOrNone(
           "tls.peer_hosts",
           EdgeTypes.TEXTS,
           "",
           "if set, a node's certificate must name one of these hosts");
   public static final Setting<Boolean> PEER_SELF_SIGNED =
-      TABLE.plain(
+      TABLE.shared(
           "tls.peer_self_signed",
           SettingType.BOOL,
           "false",
           "encrypt between nodes with certificates that are made at each start; whoever "
               + "reaches the port counts as a node");
   public static final Setting<Boolean> PEER_SYSTEM_CAS =
-      TABLE.plain(
+      TABLE.shared(
           "tls.peer_system_cas",
           SettingType.BOOL,
           "false",
-          "without tls.peer_ca_file, trust the JVM's authorities for nodes; anybody can get"
+          "without tls.peer_ca_file, trust the authorities of the JVM and the system for nodes; anybody can get"
               + " a certificate from those");
   public static final Setting<Optional<Path>> PEER_CLIENT_CERTIFICATE =
-      TABLE.plain(
+      TABLE.own(
           "tls.peer_client_cert_file",
           EdgeTypes.OPTIONAL_PATH,
           "",
           "a separate certificate for calls to other nodes; theirs then need only one usage"
               + " each");
   public static final Setting<Optional<Path>> PEER_CLIENT_KEY =
-      TABLE.plain(
+      TABLE.own(
           "tls.peer_client_key_file",
           EdgeTypes.OPTIONAL_PATH,
           "",
           "the private key of that certificate");
   public static final Setting<Optional<Boolean>> PEER_CHECK_ADDRESS =
-      TABLE.plain(
+      TABLE.own(
           "tls.peer_check_address",
           SettingType.BOOL.orAuto(),
           "false",
           "refuse a node that calls from a host that its certificate does not name; auto"
               + " does so in clusters that were created with this setting");
   public static final Setting<Boolean> PEER_BIND_SOURCE =
-      TABLE.plain(
+      TABLE.own(
           "tls.peer_bind_source",
           SettingType.BOOL,
           "false",
           "call other nodes from the IP address in raft.raft_addr");
   public static final Setting<Boolean> PEER_ALLOW_PLAIN =
-      TABLE.plain(
+      TABLE.shared(
           "tls.peer_allow_plain",
           SettingType.BOOL,
           "false",

@@ -5,7 +5,7 @@ public final class TransitionSettings {
   static final SettingTable TABLE = new SettingTable();
 
   public static final Setting<Boolean> ALLOW_ANONYMOUS =
-      TABLE.plain(
+      TABLE.shared(
           "auth.allow_anonymous",
           SettingType.BOOL,
           "false",
@@ -13,7 +13,7 @@ public final class TransitionSettings {
               + " some");
 
   public static final Setting<Boolean> ALLOW_PLAIN =
-      TABLE.plain(
+      TABLE.shared(
           "tls.allow_plain",
           SettingType.BOOL,
           "false",

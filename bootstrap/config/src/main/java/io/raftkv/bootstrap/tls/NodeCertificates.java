@@ -4,7 +4,6 @@ import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.TlsSettings;
 import io.raftkv.trust.TlsException;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -62,7 +61,7 @@ public record NodeCertificates(Optional<NodeTls> clients, Optional<NodeTls> peer
   }
 
   /** Returns when the first of the certificates in use expires; empty without TLS. */
-  public Optional<Instant> expiresAt() {
-    return all().stream().map(NodeTls::expiresAt).min(Instant::compareTo);
+  public Optional<ChainExpiry> expiry() {
+    return all().stream().map(NodeTls::expiry).reduce(ChainExpiry::orEarlier);
   }
 }

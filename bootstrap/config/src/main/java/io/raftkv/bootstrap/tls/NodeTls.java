@@ -36,7 +36,7 @@ public final class NodeTls {
   private final @Nullable X509ExtendedTrustManager swappableTrust;
   private volatile SSLContext context;
   private TlsFiles.Texts used;
-  private volatile Instant expiresAt;
+  private volatile ChainExpiry expiry;
   private volatile List<TlsException> faults;
   private Instant nextReminder = Instant.MIN;
   private Instant nextCaReminder = Instant.MIN;
@@ -51,7 +51,7 @@ public final class NodeTls {
     TlsMaterial first = material(used, toleratesFaults);
     faults = first.faults();
     context = first.context();
-    expiresAt = first.expiresAt();
+    expiry = first.expiry();
     peerKeys = KeyManagerUtils.createSwappableKeyManager(first.keys());
     swappableTrust =
         first.trust() == null ? null : TrustManagerUtils.createSwappableTrustManager(first.trust());
@@ -94,9 +94,9 @@ public final class NodeTls {
     return context;
   }
 
-  /** Returns when the certificate in use expires, or the first one of its chain. */
-  public Instant expiresAt() {
-    return expiresAt;
+  /** Returns when the certificate in use expires, or the first one up to its authority. */
+  public ChainExpiry expiry() {
+    return expiry;
   }
 
   /**
@@ -176,7 +176,7 @@ public final class NodeTls {
   private void use(TlsFiles.Texts texts, TlsMaterial material) {
     used = texts;
     faults = material.faults();
-    expiresAt = material.expiresAt();
+    expiry = material.expiry();
     nextReminder = Instant.MIN;
     context = material.context();
     if (swappableTrust != null && material.trust() != null) {
@@ -185,7 +185,7 @@ public final class NodeTls {
     KeyManagerUtils.swapKeyManager(peerKeys, material.keys());
     LOG.info(
         "TLS uses the new files for all new connections; the certificate is valid until {}",
-        expiresAt);
+        expiry.at());
     warn(material);
   }
 
@@ -229,7 +229,8 @@ public final class NodeTls {
   private void remind() {
     Instant now = clock.instant();
     remindOfCas(now);
-    if (expiresAt.isAfter(now.plus(SOON)) || now.isBefore(nextReminder)) {
+    Instant expiresAt = expiry.at();
+    if (expiresAt.isAfter(now.plus(SOON)) || expiry.isOfAuthority() || now.isBefore(nextReminder)) {
       return;
     }
     nextReminder = now.plus(REMIND);

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param key the certificate's private key
  * @param cas the trusted CAs; null if no other party's certificate is checked
  * @param revoked the list of revoked certificates; null if there is none
- * @param systemCas whether the JVM's CAs stand in place of a file of CAs
+ * @param systemCas whether the {@link SystemAuthorities} stand in place of a file of CAs
  * @param clientCertificate a separate certificate for calls to peers; null if there is none
  * @param selfSigned what stands in place of the first two files; null if they are read
  */

@@ -12,7 +12,6 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -25,14 +24,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param keys the node's certificate and its key
  * @param trust the check of other parties' certificates; null if none is needed
- * @param expiresAt when the first certificate of the node's chain expires
+ * @param expiry when the first certificate of the node's chain expires, or its authority
  * @param warning a warning that many clients do not accept the node's key; null if they do
  * @param faults why others would refuse the node's own certificates
  */
 record TlsMaterial(
     X509ExtendedKeyManager keys,
     @Nullable X509ExtendedTrustManager trust,
-    Instant expiresAt,
+    ChainExpiry expiry,
     @Nullable String warning,
     List<TlsException> faults) {
   private static final String SERVERS = "1.3.6.1.5.5.7.3.1";
@@ -73,34 +72,26 @@ record TlsMaterial(
                   + " usage must include clientAuth as well"));
     }
     X509ExtendedTrustManager trust = null;
-    if (texts.cas() != null) {
-      trust = CaTrust.of(texts.cas().certificates());
+    if (texts.cas() != null || texts.systemCas()) {
+      trust =
+          CaTrust.of(
+              texts.cas() == null
+                  ? SystemAuthorities.read(System.getenv())
+                  : texts.cas().certificates());
       if (ofPeer) {
         checkTrusted(texts.certificate(), server, true, trust, faults);
         checkTrusted(clientFile, client, false, trust, faults);
       }
       trust = narrowed(trust, texts, ofPeer);
-    } else if (texts.systemCas()) {
-      trust =
-          narrowed(
-              CaTrust.of(
-                  List.of(
-                      TrustManagerUtils.createTrustManagerWithJdkTrustedCertificates()
-                          .getAcceptedIssuers())),
-              texts,
-              ofPeer);
     } else if (ofPeer) {
       trust = TrustManagerUtils.createUnsafeTrustManager(); // tls.peer_self_signed
     }
-    Instant expiresAt =
-        Stream.concat(server.certificates().stream(), client.certificates().stream())
-            .map(TlsMaterial::end)
-            .min(Instant::compareTo)
-            .orElseThrow();
+    List<X509Certificate> cas = texts.cas() == null ? List.of() : texts.cas().certificates();
     return new TlsMaterial(
         new OwnKeys(server, client),
         trust,
-        expiresAt,
+        ChainExpiry.of(server.certificates(), cas)
+            .orEarlier(ChainExpiry.of(client.certificates(), cas)),
         CertifiedKey.warning(server.certificates().getFirst().getPublicKey()),
         List.copyOf(faults));
   }

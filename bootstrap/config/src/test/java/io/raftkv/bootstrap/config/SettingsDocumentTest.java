@@ -22,7 +22,7 @@ final class SettingsDocumentTest {
       if (!prefix.equals(group)) {
         group = prefix;
         tables.append("\n## ").append(group);
-        tables.append("\n\n| setting | type | default | |\n|---|---|---|---|\n");
+        tables.append("\n\n| setting | type | default | members | |\n|---|---|---|---|---|\n");
       }
       String fallback = setting.defaultText();
       tables
@@ -31,6 +31,14 @@ final class SettingsDocumentTest {
           .append("` | ")
           .append(cell(setting.type().name()));
       tables.append(" | ").append(fallback.isEmpty() ? "" : "`" + fallback + "`");
+      tables
+          .append(" | ")
+          .append(
+              switch (setting.scope()) {
+                case NODE -> "own";
+                case CLUSTER -> "same";
+                case ALL_OR_NONE -> "all or none";
+              });
       tables.append(" | ").append(cell(setting.help())).append(" |\n");
     }
     return tables.append('\n').append(END).toString();

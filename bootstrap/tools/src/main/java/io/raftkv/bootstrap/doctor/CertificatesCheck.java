@@ -4,6 +4,7 @@ import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.HostPort;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.tls.CertifiedKey;
+import io.raftkv.bootstrap.tls.ChainExpiry;
 import io.raftkv.bootstrap.tls.NodeTls;
 import io.raftkv.trust.PemText;
 import io.raftkv.trust.TlsException;
@@ -62,6 +63,14 @@ final class CertificatesCheck implements Check {
     }
     List<Finding> findings = new ArrayList<>();
     findings.add(time(file, own.getNotAfter().toInstant()));
+    ChainExpiry first = tls.expiry();
+    if (first.isOfAuthority() && first.at().isBefore(clock.instant().plus(SOON))) {
+      findings.add(
+          Finding.warn(
+              "certificates",
+              first.what() + " expires at " + first.at() + ", and all its certificates with it",
+              "renew it on all nodes and clients; the server reads the file again by itself"));
+    }
     String warning = CertifiedKey.warning(own.getPublicKey());
     if (warning != null) {
       findings.add(Finding.warn(Settings.TLS_CERTIFICATE.name(), warning, CertifiedKey.ADVICE));

@@ -56,6 +56,7 @@ public final class Doctor {
     }
     if (configuration.value(Settings.RAFT_ENABLED)) {
       checks.add(new PeersCheck(configuration, runningNodes));
+      checks.add(new SharedSettingsCheck(configuration, runningNodes));
     }
     checks.add(new EncryptionCheck(configuration, environment));
     configuration

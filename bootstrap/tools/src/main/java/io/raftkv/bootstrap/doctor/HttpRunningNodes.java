@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.HostPort;
 import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.http.MemberSettingsQuery;
 import io.raftkv.bootstrap.http.NodeRequest;
 import io.raftkv.bootstrap.http.NodeResponse;
 import io.raftkv.bootstrap.tls.NodeTls;
@@ -22,10 +23,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the running nodes over HTTP. It sends only requests that need no credentials. */
+/** Finds the running nodes over HTTP. Only the request for their settings has credentials. */
 final class HttpRunningNodes implements RunningNodes {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -81,6 +83,24 @@ final class HttpRunningNodes implements RunningNodes {
     List<CompletableFuture<Optional<Node>>> probes = new ArrayList<>();
     addresses.forEach(uri -> probes.add(probe(sockets, uri)));
     return probes.stream().map(CompletableFuture::join).flatMap(Optional::stream).toList();
+  }
+
+  /** Sends {@code auth.admin_key}, but only to a node whose certificate is valid, if it has TLS. */
+  @Override
+  public Map<String, Map<String, String>> settings() {
+    if (scheme.equals("https") && sockets == null) {
+      return Map.of();
+    }
+    return Stream.concat(others().stream(), here().stream())
+        .map(node -> URI.create(scheme + "://" + node.address()))
+        .map(
+            node ->
+                MemberSettingsQuery.send(node, sockets, settings.value(Settings.ADMIN_KEY))
+                    .exceptionally(_ -> Map.of())
+                    .join())
+        .filter(members -> !members.isEmpty())
+        .findFirst()
+        .orElse(Map.of());
   }
 
   /** Returns whether this node listens at the address. */

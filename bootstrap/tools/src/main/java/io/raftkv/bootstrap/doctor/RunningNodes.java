@@ -2,6 +2,7 @@ package io.raftkv.bootstrap.doctor;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -28,4 +29,9 @@ interface RunningNodes {
 
   /** Returns the other nodes that answer, as far as the settings lead to them. */
   List<Node> others();
+
+  /** Returns the shared settings of the running members, by name; none if no node tells them. */
+  default Map<String, Map<String, String>> settings() {
+    return Map.of();
+  }
 }

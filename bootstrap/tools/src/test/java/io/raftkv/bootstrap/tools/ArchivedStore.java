@@ -102,7 +102,13 @@ final class ArchivedStore implements ChangeLog, Snapshots, BackupFormat, Backups
     environment =
         new Environment(() -> Instant.ofEpochMilli(now), this, new Random(1), new Random(seed));
     export = new TemporarySnapshots(folder, DataKeys.none());
-    catalog = new ArchiveCatalog(place, CODEC, WINDOW, environment.clock(), _ -> !isTimeInDoubt);
+    catalog =
+        new ArchiveCatalog(
+            place,
+            CODEC,
+            WINDOW,
+            environment.clock(),
+            age -> isTimeInDoubt ? -1 : now - age.toMillis());
     backups =
         new StoreBackups(
             place,

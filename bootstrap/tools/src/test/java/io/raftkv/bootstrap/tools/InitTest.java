@@ -92,7 +92,7 @@ final class InitTest {
         Path.of("/state/data"),
         settings(node, Map.of("STATE_DIRECTORY", "/state")).value(Settings.DATA_DIR));
     assertTrue(
-        NodeTls.ofPeers(settings, InstantSource.system()).expiresAt().isAfter(Instant.now()));
+        NodeTls.ofPeers(settings, InstantSource.system()).expiry().at().isAfter(Instant.now()));
     PemText certificate = new PemText("", "", Files.readString(node.resolve("cert.pem")));
     assertTrue(certificate.certificates().toString().contains("DNSName: kv.example"));
   }

@@ -6,6 +6,8 @@ import io.raftkv.adapters.http.routes.auth.AccountJson;
 import io.raftkv.application.api.admin.Alarm;
 import io.raftkv.application.api.admin.NodeCondition;
 import java.io.IOException;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** The JSON of a node's condition and alarms. */
 final class ConditionJson {
@@ -31,6 +33,13 @@ final class ConditionJson {
     if (showsHash) {
       json.writeNumberField("state_index", condition.stateIndex());
       json.writeStringField("state_hash", condition.stateHash());
+    }
+    if (showsHash && condition.settings() != null) {
+      json.writeObjectFieldStart("settings");
+      for (Map.Entry<String, String> setting : new TreeMap<>(condition.settings()).entrySet()) {
+        json.writeStringField(setting.getKey(), setting.getValue());
+      }
+      json.writeEndObject();
     }
     json.writeArrayFieldStart("alarms");
     for (Alarm alarm : condition.alarms()) {

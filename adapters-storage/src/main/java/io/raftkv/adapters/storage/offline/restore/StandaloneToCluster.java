@@ -132,6 +132,9 @@ public final class StandaloneToCluster {
     for (int more = 2; Files.exists(aside); more++) {
       aside = dataFolder.resolve(name + "-" + more);
     }
+    Folder root = NioFolder.existing(dataFolder);
+    root.delete(DataDirectory.HAS_LOG);
+    root.sync();
     NioFolder.move(dataFolder.resolve(DataDirectory.LOG), aside);
     return aside.toString();
   }

@@ -50,7 +50,8 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  raftkv recover --force-new-cluster --dry-run /var/lib/raftkv",
       "  raftkv recover --force-new-cluster /var/lib/raftkv --raft-dir /disk2/raft",
-      "  raftkv recover --to-backup rescued.rkv n1/data n4/data"
+      "  raftkv recover --to-backup rescued.rkv n1/data n4/data",
+      "  raftkv recover --confirm-move /new-disk/raftkv"
     })
 public final class RecoverCommand implements Callable<Integer> {
   private final ToolContext tools;
@@ -77,6 +78,14 @@ public final class RecoverCommand implements Callable<Integer> {
   private boolean forceNewCluster;
 
   @Option(
+      names = "--confirm-move",
+      description =
+          "keep the cluster: confirm that the folders are a whole copy, made after the node's last"
+              + " run, so that the node votes without waiting for lost members. An older copy"
+              + " would lose writes")
+  private boolean confirmsMove;
+
+  @Option(
       names = "--raft-dir",
       paramLabel = "DIR",
       description =
@@ -96,6 +105,13 @@ public final class RecoverCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     if (!raftDirs.isEmpty() && raftDirs.size() != dataDirs.size()) {
       throw usage("give --raft-dir once for each DATA_DIR, in the same order");
+    }
+    if (confirmsMove) {
+      if (backup != null || forceNewCluster || acceptsMissing || dataDirs.size() > 1) {
+        throw usage("--confirm-move takes one folder, and no other kind of recovery");
+      }
+      print(MoveConfirmation.run(node(0), dryRun));
+      return 0;
     }
     if (backup != null) {
       toBackup(backup);

@@ -5,9 +5,11 @@ import static java.util.stream.Collectors.joining;
 import io.raftkv.bootstrap.config.HostPort;
 import io.raftkv.bootstrap.tools.context.ToolException;
 import io.raftkv.trust.PemText;
+import io.raftkv.trust.TlsContexts;
 import io.raftkv.trust.TlsException;
 import io.raftkv.trust.issue.CertifiedKeyPair;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 
 /** A cluster's authority, secrets and first nodes, from which all its other files are made. */
 final class ClusterSecrets {
@@ -95,7 +98,11 @@ final class ClusterSecrets {
 
   /** Returns the files of a node with a new certificate, by name. */
   Map<String, String> nodeFiles(
-      NodeSpec node, List<NodeSpec> all, List<String> extraHosts, Instant now) {
+      NodeSpec node,
+      List<NodeSpec> all,
+      List<String> extraHosts,
+      InheritedSettings inherited,
+      Instant now) {
     List<String> hosts =
         Stream.of(List.of(node.http().host()), commonHosts, extraHosts)
             .flatMap(List::stream)
@@ -143,11 +150,19 @@ final class ClusterSecrets {
                 adminPassword,
                 adminKey);
     return Map.ofEntries(
-        Map.entry("kvstore.yaml", config),
+        Map.entry("kvstore.yaml", inherited.addTo(config)),
         Map.entry("ca.pem", ca.certificateText()),
         Map.entry("cert.pem", own.certificateText()),
         Map.entry("key.pem", own.keyText()),
         Map.entry(NODE_FILE, node + "\n"));
+  }
+
+  /** Asks these nodes for the settings of their cluster, as its admin. Blocks for some seconds. */
+  InheritedSettings askForSettings(List<NodeSpec> nodes) {
+    byte[] trusted = ca.certificateText().getBytes(StandardCharsets.UTF_8);
+    SSLContext tls =
+        TlsContexts.ofClient(new PemText("the authority", "ca.pem", trusted), null, null);
+    return InheritedSettings.ask(nodes, tls.getSocketFactory(), adminKey);
   }
 
   String clientFile(List<NodeSpec> all) {

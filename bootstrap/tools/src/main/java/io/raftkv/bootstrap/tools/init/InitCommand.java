@@ -27,7 +27,8 @@ import picocli.CommandLine.Parameters;
     header = "Writes the certificates, secrets and settings of a secure cluster.",
     description = {
       "The cluster has TLS for clients, mutual TLS between nodes, and access control. The command"
-          + " only writes what is missing, so you can run it again. It calls no server.",
+          + " only writes what is missing, so you can run it again. Only --add calls the members, for"
+          + " the settings that they share.",
       ""
     },
     footer = {
@@ -92,10 +93,17 @@ public final class InitCommand implements Callable<Integer> {
       }
       ClusterSecrets secrets = new ClusterSecrets(secretsFolder(), now);
       LocalDate end = LocalDate.ofInstant(secrets.certificateEnd(now), ZoneOffset.UTC);
+      InheritedSettings inherited =
+          add
+                  && wanted.stream()
+                      .anyMatch(node -> Files.notExists(folder.resolve("nodes", node.name())))
+              ? secrets.askForSettings(all.stream().filter(node -> !wanted.contains(node)).toList())
+              : InheritedSettings.NONE;
+      inherited.notes().forEach(this::print);
       for (NodeSpec node : wanted) {
         Path own = folder.resolve("nodes", node.name());
         if (isMissing(own)) {
-          files.addFolder(own, secrets.nodeFiles(node, all, extras, now));
+          files.addFolder(own, secrets.nodeFiles(node, all, extras, inherited, now));
           print("Wrote " + own + " for https://" + node.http() + ", valid until " + end);
         }
       }

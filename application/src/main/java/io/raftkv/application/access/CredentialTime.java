@@ -1,0 +1,19 @@
+package io.raftkv.application.access;
+
+import io.raftkv.application.clock.StoreClock;
+import io.raftkv.domain.access.Actor;
+import io.raftkv.domain.access.ApiKey;
+import io.raftkv.domain.access.AuthState;
+import io.raftkv.domain.access.Credential;
+import java.time.InstantSource;
+
+/** The time by which a credential ends. While the store's time is in doubt, it is the later one. */
+final class CredentialTime {
+  private CredentialTime() {}
+
+  /** Returns the time for {@link AuthState#resolve}, which checks the expiry of an API key. */
+  static long of(Actor actor, AuthState state, InstantSource clock) {
+    ApiKey key = actor.credential() instanceof Credential.Key(var id) ? state.key(id) : null;
+    return key == null ? clock.millis() : StoreClock.latestMillis(clock, key.createdMillis());
+  }
+}

@@ -1,0 +1,86 @@
+package io.raftkv.bootstrap.tools.init;
+
+import io.raftkv.bootstrap.config.SharedSettings;
+import io.raftkv.bootstrap.http.MemberSettingsQuery;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import javax.net.ssl.SSLSocketFactory;
+
+/**
+ * The settings that a new node takes from the running members, since operators add some after
+ * {@code raftkv init}.
+ *
+ * @param texts the values by the names of their settings
+ * @param notes what the operator must still do or check
+ */
+record InheritedSettings(Map<String, String> texts, List<String> notes) {
+  static final InheritedSettings NONE = new InheritedSettings(Map.of(), List.of());
+
+  /** The settings that come from the folder of the secrets. */
+  private static final Set<String> OF_INIT = Set.of("auth.jwt_secret", "raft.cluster_token");
+
+  /** Asks all known nodes at once, and takes the first answer. */
+  static InheritedSettings ask(List<NodeSpec> nodes, SSLSocketFactory tls, String adminKey) {
+    return nodes.stream()
+        .map(node -> MemberSettingsQuery.send(URI.create("https://" + node.http()), tls, adminKey))
+        .toList()
+        .stream()
+        .map(reply -> reply.exceptionally(_ -> Map.of()).join())
+        .filter(members -> !members.isEmpty())
+        .findFirst()
+        .map(InheritedSettings::of)
+        .orElse(
+            new InheritedSettings(
+                Map.of(),
+                List.of(
+                    "No member has told its settings. Add those that you have given the others,"
+                        + " such as backup.to; raftkv doctor compares them")));
+  }
+
+  /** Takes the settings that most of these members have. */
+  static InheritedSettings of(Map<String, Map<String, String>> members) {
+    Map<String, String> texts = new LinkedHashMap<>();
+    List<String> notes = new ArrayList<>();
+    SharedSettings.ofMost(members)
+        .forEach(
+            (name, text) -> {
+              // A file would take a dollar sign for a variable.
+              if (!text.startsWith(SharedSettings.HIDDEN) && text.matches("[^$\\p{Cntrl}]*")) {
+                texts.put(name, text);
+              } else if (!OF_INIT.contains(name)) {
+                notes.add(
+                    "Add " + name + " yourself: the members have it, but do not tell its value");
+              }
+            });
+    texts.keySet().removeAll(Set.of("auth.enabled", "tls.enabled"));
+    if (!texts.isEmpty()) {
+      notes.addFirst(
+          "Taken from the members: "
+              + String.join(", ", texts.keySet())
+              + ". The new machine needs the files, folders and credentials that these name");
+    }
+    SharedSettings.differences(members)
+        .forEach(difference -> notes.add("The members differ: " + difference.text()));
+    return new InheritedSettings(texts, notes);
+  }
+
+  /** Adds the settings to a file of YAML that has none of them, each in its section. */
+  String addTo(String yaml) {
+    StringBuilder file = new StringBuilder(yaml);
+    texts.forEach(
+        (name, text) -> {
+          String heading = "\n" + name.substring(0, name.indexOf('.')) + ":\n";
+          if (file.indexOf(heading) < 0) {
+            file.append(heading.substring(1));
+          }
+          String key = name.substring(name.indexOf('.') + 1);
+          String line = "  " + key + ": '" + text.replace("'", "''") + "'\n";
+          file.insert(file.indexOf(heading) + heading.length(), line);
+        });
+    return file.toString();
+  }
+}

@@ -1,0 +1,29 @@
+package io.raftkv.bootstrap.tools.init;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+final class InheritedSettingsTest {
+  @Test
+  void eachSettingGoesIntoItsSectionAndSecretsAreLeftToTheOperator() {
+    InheritedSettings inherited =
+        InheritedSettings.of(
+            Map.of(
+                "n1",
+                Map.of(
+                    "auth.enabled", "true",
+                    "auth.jwt_secret", "(hidden)",
+                    "auth.token_expiry", "2h",
+                    "backup.to", "/mnt/ann's",
+                    "standby.api_key", "(hidden)")));
+
+    assertEquals(
+        "#\nauth:\n  token_expiry: '2h'\n  enabled: true\nbackup:\n  to: '/mnt/ann''s'\n",
+        inherited.addTo("#\nauth:\n  enabled: true\n"));
+    assertEquals(2, inherited.notes().size());
+    assertTrue(inherited.notes().getLast().startsWith("Add standby.api_key yourself"));
+  }
+}
