@@ -228,7 +228,7 @@ groups:
       # ClockWrong covers the clocks of members.
       - alert: NodeSick
         expr: >
-          raftkv_alarm{code=~"node_slow|disk_stalled|log_stalled|cut_off|log_blocked"} == 1
+          raftkv_alarm{code=~"node_slow|disk_stalled|log_stalled|group_stalled|cut_off|log_blocked|clocks_disagree"} == 1
           or (raftkv_alarm{code="clock_wrong"} == 1 unless on (job, instance) raftkv_raft_clock_ahead_seconds)
         for: 5m
         labels:
@@ -237,6 +237,26 @@ groups:
           summary: "{{ $labels.instance }} has the alarm {{ $labels.code }}"
           description: "The node's machine only half works. kvcli cluster status names the cause. The alarm ends by itself after the repair."
           runbook_url: docs/runbook.md#nodesick
+
+      - alert: SettingsDiffer
+        expr: max by (job) (raftkv_alarm{code=~"settings_differ|jwt_secret_differs"}) == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The members of {{ $labels.job }} have different settings"
+          description: "A protection or a backup may depend on which node leads. kvcli cluster status names the setting and the nodes."
+          runbook_url: docs/runbook.md#settingsdiffer
+
+      - alert: MemberDuplicated
+        expr: max by (job) (raftkv_alarm{code="member_duplicated"}) == 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A second server has run with the files of a member of {{ $labels.job }}"
+          description: "The cluster keeps it out. kvcli cluster status has its address; stop it."
+          runbook_url: docs/runbook.md#memberduplicated
 
   - name: raftkv-cluster
     rules:

@@ -615,6 +615,40 @@ tests:
       - expr: count_over_time(ALERTS{alertname="NodeSick", alertstate="firing"}[20m])
         eval_time: 20m
         exp_samples: []
+  - name: SettingsDiffer
+    interval: 1m
+    input_series:
+      - {series: 'raftkv_alarm{job="raftkv", instance="n1", code="settings_differ"}', values: "0x2 1x20"}
+    promql_expr_test:
+      - expr: ALERTS{alertname="SettingsDiffer", alertstate="firing"}
+        eval_time: 15m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="SettingsDiffer", alertstate="firing", severity="warning", job="raftkv"}', value: 1}
+  - name: SettingsDiffer, not without its alarm
+    interval: 1m
+    input_series:
+      - {series: 'raftkv_alarm{job="raftkv", instance="n1", code="settings_differ"}', values: "0x20"}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertname="SettingsDiffer", alertstate="firing"}[20m])
+        eval_time: 20m
+        exp_samples: []
+  - name: MemberDuplicated
+    interval: 1m
+    input_series:
+      - {series: 'raftkv_alarm{job="raftkv", instance="n1", code="member_duplicated"}', values: "0x2 1x20"}
+    promql_expr_test:
+      - expr: ALERTS{alertname="MemberDuplicated", alertstate="firing"}
+        eval_time: 5m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="MemberDuplicated", alertstate="firing", severity="warning", job="raftkv"}', value: 1}
+  - name: MemberDuplicated, not without its alarm
+    interval: 1m
+    input_series:
+      - {series: 'raftkv_alarm{job="raftkv", instance="n1", code="member_duplicated"}', values: "0x20"}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertname="MemberDuplicated", alertstate="firing"}[20m])
+        eval_time: 20m
+        exp_samples: []
   - name: ClockWrong, ahead or behind
     interval: 1m
     input_series:

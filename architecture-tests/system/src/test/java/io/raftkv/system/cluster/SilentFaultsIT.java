@@ -70,7 +70,8 @@ final class SilentFaultsIT {
     ClusterNode lacking = cluster.node("n2");
     List<String> flags = lacking.flags();
     lacking.stop();
-    lacking.start(with(flags, "--backup.continuous=false", "--raft.leader-preference=prefer"));
+    List<String> rest = flags.stream().filter(flag -> !flag.equals("--backup.continuous")).toList();
+    lacking.start(with(rest, "--backup.continuous=false", "--raft.leader-preference=prefer"));
 
     assertNames(
         awaitAlarm(sound, "backup_stalled", PROMPTLY), "n2 leads without backup.continuous");
@@ -159,6 +160,7 @@ final class SilentFaultsIT {
     moved.stop();
     Folders.copy(moved.folder(), folder.resolve("copy"));
     Folders.copy(folder.resolve("copy"), moved.folder());
+    awaitAlarm(kept, "no_leader", PROMPTLY); // a leader could tell it what it lacks
     moved.restart();
 
     assertNames(awaitAlarm(moved, "vote_withheld", PROMPTLY), "raftkv recover --confirm-move");

@@ -131,20 +131,20 @@ record OversightSteps(Deployment deployment, Mistake mistake) {
     site.start();
   }
 
-  /** Reads the node's own status, which needs neither a quorum nor users. */
+  /**
+   * A node that has not joined knows no API key, but shows its alarms' codes, and why it is
+   * unready.
+   */
   private static void awaitAlarm(ClusterNode node, Duration timeout, String code, String... words) {
-    Await.until(
-        timeout,
-        "the alarm " + code + " at " + node,
-        () -> node.client().get("/").body().contains(code));
     String said =
-        node.logOfLastStart()
-            + Await.value(
-                timeout,
-                "the status",
-                () ->
-                    node.client().get("/ready").body()
-                        + node.client().get("/cluster/leadership").body());
+        Await.value(
+            timeout,
+            "the alarm " + code + " at " + node,
+            () ->
+                node.client().get("/").body().contains(code)
+                    ? node.client().get("/ready").body()
+                        + node.client().get("/cluster/leadership").body()
+                    : null);
     for (String word : words) {
       Checks.require(said.contains(word), "the alarm " + code + " does not name " + word);
     }
