@@ -122,6 +122,18 @@ public final class MembershipChanger {
     }
   }
 
+  /**
+   * Gives up a leadership that has not begun to serve. Such a leader cannot name a successor, so
+   * the others elect one. Returns null if this node is no such leader.
+   */
+  @Nullable AdminResult resignIfUnready() {
+    ReplicaInfo info = current.info();
+    Replica replica = current.get();
+    return info == null || replica == null || !info.leads() || info.leaderReady()
+        ? null
+        : replica.transfer(null, TRANSFER_TIMEOUT).join();
+  }
+
   /** Returns whether a change is under way. Does not block. */
   boolean isChanging() {
     return changing.isLocked();

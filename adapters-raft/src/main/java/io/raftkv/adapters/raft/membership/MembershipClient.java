@@ -9,6 +9,7 @@ import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.message.PeerMessage;
 import io.raftkv.adapters.raft.message.PeerMessage.ChangeKind;
 import io.raftkv.adapters.raft.peer.PeerCalls;
+import io.raftkv.adapters.raft.replica.Replica;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import io.raftkv.adapters.raft.rpc.PeerUnreachableException;
 import io.raftkv.application.api.Refusal;
@@ -155,11 +156,15 @@ public final class MembershipClient {
    * @param why the reason, for the log
    */
   public void yieldLeadership(String why) {
-    if (current.members().addresses().size() > 1) {
-      threads.work(
+    Replica replica = current.get();
+    if (replica != null && replica.leads() && current.members().addresses().size() > 1) {
+      // Virtual threads that wait for the same disk may hold all their carriers.
+      threads.afterAtDisk(
+          Duration.ZERO,
           () -> {
             // Not sent to the leader, which may be another node by now.
-            ChangeReply reply = membership.make(ChangeKind.STEP_DOWN, "", "");
+            ChangeReply made = membership.make(ChangeKind.STEP_DOWN, "", "");
+            Object reply = made == null ? membership.resignIfUnready() : made;
             if (reply != null) {
               LOG.warn(
                   "tried to transfer the leadership to another node, because {}: {}", why, reply);

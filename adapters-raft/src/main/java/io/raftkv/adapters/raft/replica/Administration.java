@@ -79,8 +79,12 @@ final class Administration {
         : 0;
   }
 
-  /** Transfers the leadership to the member. Completes when that has succeeded or failed. */
-  CompletableFuture<AdminResult> transfer(RaftGroupId groupId, String nodeId, Duration timeout) {
+  /**
+   * Transfers the leadership to the member, or gives it up if that is null. Completes when that has
+   * succeeded or failed.
+   */
+  CompletableFuture<AdminResult> transfer(
+      RaftGroupId groupId, @Nullable String nodeId, Duration timeout) {
     return request(
         () ->
             server.transferLeadershipAsync(
@@ -89,7 +93,7 @@ final class Administration {
                     server.getId(),
                     groupId,
                     callIds.incrementAndGet(),
-                    RaftPeerId.valueOf(nodeId),
+                    nodeId == null ? null : RaftPeerId.valueOf(nodeId),
                     timeout.toMillis())));
   }
 

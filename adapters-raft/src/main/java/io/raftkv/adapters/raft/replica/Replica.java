@@ -471,8 +471,8 @@ public final class Replica implements Closeable {
             .whenComplete((_, _) -> Configurations.endStaging(open));
   }
 
-  /** Transfers the leadership to the member. Completes when that has succeeded or failed. */
-  public CompletableFuture<AdminResult> transfer(String nodeId, Duration timeout) {
+  /** Works as {@link Administration#transfer}. */
+  public CompletableFuture<AdminResult> transfer(@Nullable String nodeId, Duration timeout) {
     RaftServer.Division open = division;
     return open == null
         ? CompletableFuture.completedFuture(new AdminResult.NotLeader())

@@ -109,13 +109,15 @@ record SickSteps(Deployment deployment, Mistake mistake) {
                     }));
   }
 
-  /** Lets the disk with the values and snapshots hang, while that of the Raft log works. */
+  /** Lets the disk with the values and snapshots hang, which may have the Raft log too. */
   void hungDataDisk(Site site) throws IOException {
     atLeader(
         site,
         (node, machine) -> {
-          deployment.note("the data's disk of " + node + " hangs");
-          machine.hangSyncsOf(node.name() + "/data/");
+          // A new leader that cannot store the list of members never begins to serve.
+          String files = pick(deployment.random(), List.of("/snapshots", node.name() + "/data/"));
+          deployment.note("the syncs of " + files + " hang at " + node);
+          machine.hangSyncsOf(files);
           awaitAlarm(site, "disk_stalled");
           if (site.nodes().size() > 1) {
             awaitOtherLeader(site, node);
