@@ -97,7 +97,9 @@ public final class Readiness {
         NodeStatus.NotReady byHealth = well.notReady();
         Replication.Participation part = replication.participation();
         if (part.joining()) {
-          yield because("joining", "the node is waiting to join its cluster");
+          yield because(
+              "joining",
+              "the node is waiting to join its cluster; its log has the reason of a refusal");
         }
         if (unavailable == Refusal.NO_LEADER && (well.isDiskStalled() || well.isCutOff())) {
           yield byHealth; // the cause is this node's own: a vote, too, needs the disk

@@ -122,14 +122,14 @@ public final class NodeState implements NodeStatusProvider {
 
   private NodeStatus.@Nullable NotReady notReady(Leadership leadership) {
     NodeStatus.NotReady other = readiness.notReady(leadership);
-    if (other != null) {
+    Problem missing = members.problem();
+    if (other != null && !(missing != null && other.code().equals("joining"))) {
       return other;
     }
     if (members.isPending()) {
       return new NodeStatus.NotReady(
           "recovering", "the node is learning the security settings of the others; wait");
     }
-    Problem missing = members.problem();
     return missing == null ? null : new NodeStatus.NotReady(missing.code(), missing.message());
   }
 

@@ -90,7 +90,7 @@ final class AlarmWatch implements AutoCloseable {
     try {
       NodeResponse response =
           node.client().within(PATIENCE).call(method, "/keys/" + prefix + "never-written", "");
-      return response.status() < 500 || response.body().contains("not_primary");
+      return response.status() < 500 || response.body().contains("\"code\":\"standby\"");
     } catch (IOException silent) {
       return false;
     }
