@@ -33,4 +33,9 @@ public enum TaskThread {
   public boolean usesValueFiles() {
     return this == SCRUB || this == ERASURE || this == STANDBY;
   }
+
+  /** Returns whether the tasks sync files on a disk that the node's stop does not need. */
+  public boolean syncsFiles() {
+    return this == BACKUPS || this == ARCHIVE || this == DISK_PROBE;
+  }
 }

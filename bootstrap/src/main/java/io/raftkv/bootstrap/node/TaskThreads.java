@@ -26,6 +26,8 @@ final class TaskThreads implements TaskRunner {
   /** Tasks run at common moments, because waking a thread costs more than most of them do. */
   private static final Duration STEP = Duration.ofMillis(100);
 
+  private static final Duration INTERRUPT_TIMEOUT = Duration.ofMillis(200);
+
   private final Map<TaskThread, ScheduledExecutorService> threads = new EnumMap<>(TaskThread.class);
 
   /** Threads that end soon, since a hundred shards may each use one after a start. */
@@ -96,10 +98,24 @@ final class TaskThreads implements TaskRunner {
     for (TaskThread thread : TaskThread.values()) {
       if (thread.usesValueFiles()) {
         executor(thread).shutdown();
+      } else if (thread.syncsFiles()) {
+        interruptWithoutWaiting(executor(thread));
       } else {
         executor(thread).shutdownNow();
       }
     }
     transfers.shutdownNow();
+  }
+
+  /**
+   * An interrupt closes the file that a thread syncs, and so waits for as long as its disk hangs.
+   */
+  private static void interruptWithoutWaiting(ExecutorService executor) {
+    executor.shutdown();
+    try {
+      var _ = Thread.ofPlatform().daemon().start(executor::shutdownNow).join(INTERRUPT_TIMEOUT);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 }

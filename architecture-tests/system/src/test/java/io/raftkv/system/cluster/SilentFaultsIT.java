@@ -101,6 +101,24 @@ final class SilentFaultsIT {
   }
 
   @Test
+  void aServerWhoseBackupFolderHangsSaysSoAndStillStops(@TempDir Path folder) throws IOException {
+    Path backups = Files.createDirectory(folder.resolve("backups"));
+    ClusterProcesses cluster =
+        CLUSTERS.open(new Loopback(), "--backup.to=" + backups, "--backup.continuous");
+    ClusterNode alone = cluster.add();
+    SickMachine machine = new SickMachine(folder);
+    alone.inProcess(false);
+    alone.environment(machine.environment());
+    cluster.startAlone(alone);
+    cluster.awaitReady(List.of(alone));
+    machine.hangSyncsOf(backups.toString());
+    assertEquals(201, alone.client().put("a", "1").status());
+
+    assertNames(awaitAlarm(alone, "backup_stalled", PROMPTLY), "the continuous backup is");
+    assertEquals(0, alone.stop());
+  }
+
+  @Test
   void twoClocksDisagreeUntilTheWrongOneIsSet(@TempDir Path folder) throws IOException {
     ClusterProcesses cluster = CLUSTERS.open(new Loopback());
     ClusterNode right = cluster.add();
