@@ -64,6 +64,11 @@ public class ForwardingLog implements ReplicatedLog {
   }
 
   @Override
+  public @Nullable String trouble() {
+    return delegate.trouble();
+  }
+
+  @Override
   public void close() throws IOException {
     delegate.close();
   }

@@ -37,13 +37,13 @@ public record CommandBatch(long proposedAtMillis, List<Command> commands) {
    * @param leaderMillis the leader's clock, in milliseconds since the epoch
    */
   public CommandBatch withLeaderTime(long leaderMillis) {
-    if (proposedAtMillis > leaderMillis - LATE_MILLIS && proposedAtMillis <= leaderMillis) {
-      return this;
+    if (proposedAtMillis > leaderMillis - CLOCKS_APART_MILLIS && proposedAtMillis <= leaderMillis) {
+      long lag = leaderMillis - proposedAtMillis;
+      List<Command> shifted =
+          lag < LATE_MILLIS ? commands : new ClockCorrection(lag).correct(commands);
+      return shifted.equals(commands) ? this : new CommandBatch(leaderMillis, shifted);
     }
-    ClockCorrection correction =
-        proposedAtMillis < leaderMillis
-            ? new ClockCorrection(leaderMillis - Math.max(0, proposedAtMillis))
-            : ClockCorrection.between(proposedAtMillis, leaderMillis);
+    ClockCorrection correction = ClockCorrection.between(proposedAtMillis, leaderMillis);
     return new CommandBatch(
         leaderMillis, correction.millis() == 0 ? commands : correction.correct(commands));
   }
