@@ -294,7 +294,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
             network.debugTransport(),
             gossip,
             membership,
-            new JoinHandler(identity, joinState, current, supervisor, network),
+            new JoinHandler(identity, joinState, current, supervisor),
             snapshots,
             transfers,
             limit,

@@ -71,6 +71,7 @@ public final class StoreClock implements InstantSource {
   private long settledMicros; // guarded by this
   private long settledMillis; // guarded by this
   private boolean isPeerCorrecting; // guarded by this
+  private long formerJumpMillis; // guarded by this
 
   /** Whether the clocks have agreed with the time well after the start. Guarded by this. */
   private boolean isStartProven;
@@ -130,8 +131,9 @@ public final class StoreClock implements InstantSource {
    *
    * @param toMillis the time after the jump
    * @param atMicros the monotonic time of the jump
+   * @param isOfStart whether the jump lies between the last run and this one
    */
-  public record Correction(long millis, long toMillis, long atMicros) {}
+  public record Correction(long millis, long toMillis, long atMicros, boolean isOfStart) {}
 
   /**
    * The time of another node, as it reports it.
@@ -188,6 +190,25 @@ public final class StoreClock implements InstantSource {
   /** Sets what returns the time of the log's last entry, or {@link #UNKNOWN} during the start. */
   public void startAfter(LongSupplier millis) {
     logMillis = millis;
+  }
+
+  /**
+   * Sets the {@link #openJumpMillis} with which the last run has ended. Call this before a start.
+   */
+  public synchronized void resume(long jumpMillis) {
+    formerJumpMillis = jumpMillis;
+  }
+
+  /**
+   * Returns the size of a forward jump of the clocks that the time has not followed yet; else 0. A
+   * restart would follow it at once, and so must know of it.
+   */
+  public synchronized long openJumpMillis() {
+    if (!isSettled) {
+      return formerJumpMillis;
+    }
+    long micros = doubt == null ? 0 : doubt.offset() - course.offset();
+    return micros > micros(PRECISION) ? Math.ceilDiv(micros, 1_000) : 0;
   }
 
   private static long micros(Duration time) {
@@ -362,6 +383,12 @@ public final class StoreClock implements InstantSource {
       settledMillis = millisAt(now);
       startLogMillis = log;
       lastEarliest = offset;
+      // If the clocks are back where the log is, their jump was the error.
+      if (running.isEmpty()
+          && formerJumpMillis > 0
+          && settledMillis - log >= formerJumpMillis - TOLERANCE.toMillis()) {
+        corrections = List.of(new Correction(formerJumpMillis, settledMillis, now, true));
+      }
       isSettled = true;
     }
   }
@@ -477,7 +504,8 @@ public final class StoreClock implements InstantSource {
   }
 
   private void addCorrection(long micros, long toOffset, long now) {
-    Correction added = new Correction(Math.ceilDiv(micros, 1_000), (now + toOffset) / 1_000, now);
+    Correction added =
+        new Correction(Math.ceilDiv(micros, 1_000), (now + toOffset) / 1_000, now, false);
     corrections = Stream.concat(corrections.stream(), Stream.of(added)).toList();
   }
 

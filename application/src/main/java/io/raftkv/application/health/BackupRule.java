@@ -13,7 +13,7 @@ import java.util.function.Predicate;
  * {@link HealthEvaluator#PERIOD}; any thread may read the lag.
  */
 public final class BackupRule {
-  /** The lag of the continuous backup that is an alarm. An idle store has up to ten seconds. */
+  /** The pause of the continuous backup that is an alarm. An idle store pauses for ten seconds. */
   static final Duration STALLED = Duration.ofSeconds(15);
 
   /** The time beyond two intervals in which a large backup may still be under way. */
@@ -23,6 +23,7 @@ public final class BackupRule {
   private final Duration interval;
   private final Predicate<Member> lacksContinuous;
   private final StallTimer unattended = new StallTimer(HealthEvaluator.PERIOD.multipliedBy(2));
+  private final StallTimer unstored = new StallTimer(HealthEvaluator.PERIOD.multipliedBy(2));
   private final StallTimer failing = new StallTimer(HealthEvaluator.PERIOD.multipliedBy(2));
   private final StallTimer unchanged = new StallTimer(HealthEvaluator.PERIOD.multipliedBy(2));
   private volatile long unattendedMillis;
@@ -39,8 +40,14 @@ public final class BackupRule {
     this.lacksContinuous = lacksContinuous;
   }
 
-  /** Evaluates this node's backups, and whether the leader among the members has any. */
-  public void evaluate(Backups.State own, boolean leads, List<Member> members, long nanoTime) {
+  /**
+   * Evaluates this node's backups, and whether the leader among the members has any.
+   *
+   * @param knownMillis the time up to which the store has all changes. Only that of a standby can
+   *     stand still, and its backup then lacks nothing
+   */
+  public void evaluate(
+      Backups.State own, boolean leads, List<Member> members, long knownMillis, long nanoTime) {
     Member leader =
         members.stream()
             .filter(member -> member.state().equals(Leadership.LEADER))
@@ -56,6 +63,13 @@ public final class BackupRule {
     Duration failed = failing.check(leads && own.failure() != null, 0, nanoTime);
     long newest = own.newest() == null ? 0 : own.newest().takenAtMillis();
     Duration same = unchanged.check(leads && !own.location().isEmpty(), newest, nanoTime);
+    long complete = continuous == null ? 0 : continuous.completeMillis();
+    // The lag would also grow by a jump of the time, or by the clock of a primary.
+    Duration still =
+        unstored.check(
+            continuous != null && continuous.isWriter() && knownMillis > complete,
+            complete,
+            nanoTime);
     String message = null;
     if (leader != null && unattendedMillis >= STALLED.toMillis()) { // else no_leader says more
       message =
@@ -64,11 +78,11 @@ public final class BackupRule {
               + " s, because "
               + leader.id()
               + " leads without backup.continuous; restart it with the backup settings of this node";
-    } else if (continuous != null && continuous.lagMillis() >= STALLED.toMillis()) {
+    } else if (continuous != null && still.compareTo(STALLED) >= 0) {
       message =
-          "the continuous backup is "
-              + continuous.lagMillis() / 1_000
-              + " s behind: "
+          "the continuous backup has stored nothing for "
+              + still.toSeconds()
+              + " s: "
               + Objects.requireNonNullElse(
                   continuous.failure(), "no write to backup.to has ended; check that place");
     } else if (failed.compareTo(STALLED) >= 0) {

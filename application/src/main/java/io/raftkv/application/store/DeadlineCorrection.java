@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Extends the deadlines of a group's keys after the store's time has jumped forward. Those
  * deadlines may come from a clock that was behind, and each key must keep the lifetime that its
- * writer asked for. Each key is written again with its later deadline, so that restarts,
- * backups and standbys have it too. Thread-safe.
+ * writer asked for. Each key is written again with its later deadline, so that restarts, backups
+ * and standbys have it too. Thread-safe.
  */
 final class DeadlineCorrection {
   /** The time in which all members have seen a jump, so that none corrects a key again. */
@@ -42,6 +42,8 @@ final class DeadlineCorrection {
 
   /** Whether the last look at the time found keys with a deadline. Guarded by this. */
   private boolean isWatching;
+
+  private boolean wasIdle; // guarded by this
 
   /** The last deadline that the present pass has looked at. Guarded by this. */
   private @Nullable Deadline last;
@@ -68,7 +70,8 @@ final class DeadlineCorrection {
       if (one.atMicros() > seenMicros) {
         seenMicros = one.atMicros();
         // After an earlier jump, the revision of that moment is unknown.
-        jumps.add(new Jump(one.millis(), one.toMillis(), isWatching ? state.view().revision() : 0));
+        boolean isNew = isWatching || (one.isOfStart() && !wasIdle);
+        jumps.add(new Jump(one.millis(), one.toMillis(), isNew ? state.view().revision() : 0));
         last = null;
       }
     }
@@ -87,6 +90,7 @@ final class DeadlineCorrection {
     last = null;
     seenMicros = Long.MIN_VALUE;
     isWatching = false;
+    wasIdle = true;
   }
 
   /** Proposes the corrections that are due, one command after the other. Does not block. */

@@ -83,11 +83,15 @@ final class ResultRulesTest {
         new Backups.State("to", null, null, new Backups.Continuous(false, 0, 0, null));
     pass(
         Duration.ofMinutes(1),
-        () -> rule.evaluate(idle, false, List.of(member("n3", "leader", null)), nanos));
+        () ->
+            rule.evaluate(
+                idle, false, List.of(member("n3", "leader", null)), Long.MAX_VALUE, nanos));
     assertEquals(0, rule.unattendedMillis());
     pass(
         BackupRule.STALLED,
-        () -> rule.evaluate(idle, false, List.of(member("n2", "leader", null)), nanos));
+        () ->
+            rule.evaluate(
+                idle, false, List.of(member("n2", "leader", null)), Long.MAX_VALUE, nanos));
     assertEquals(BackupRule.STALLED.toMillis(), rule.unattendedMillis());
     assertTrue(messages().contains("n2 leads without backup.continuous"), messages());
   }
@@ -95,20 +99,22 @@ final class ResultRulesTest {
   @Test
   void aLeaderNamesABackupThatLagsFailsOrNeverEnds() {
     BackupRule rule = new BackupRule(alarms, Duration.ofMinutes(1), _ -> false);
-    rule.evaluate(
-        new Backups.State("to", null, null, new Backups.Continuous(true, 1, 16_000, "no room")),
-        true,
-        List.of(),
-        nanos);
-    assertEquals("the continuous backup is 16 s behind: no room", messages());
+    Backups.State still =
+        new Backups.State("to", null, null, new Backups.Continuous(true, 7, 60_000, "no room"));
+    pass(BackupRule.STALLED, () -> rule.evaluate(still, true, List.of(), 7, nanos));
+    assertEquals("", messages(), "a standby whose primary is away");
+    pass(BackupRule.STALLED, () -> rule.evaluate(still, true, List.of(), 8, nanos));
+    assertEquals("the continuous backup has stored nothing for 15 s: no room", messages());
     pass(
         BackupRule.STALLED,
-        () -> rule.evaluate(new Backups.State("to", null, "denied"), true, List.of(), nanos));
+        () ->
+            rule.evaluate(
+                new Backups.State("to", null, "denied"), true, List.of(), Long.MAX_VALUE, nanos));
     assertEquals("this node's backups fail: denied", messages());
     Backups.State same = new Backups.State("to", new Backups.Stored("b", 1), null);
-    pass(Duration.ofMinutes(2), () -> rule.evaluate(same, true, List.of(), nanos));
+    pass(Duration.ofMinutes(2), () -> rule.evaluate(same, true, List.of(), Long.MAX_VALUE, nanos));
     assertEquals("", messages());
-    pass(Duration.ofMinutes(1), () -> rule.evaluate(same, true, List.of(), nanos));
+    pass(Duration.ofMinutes(1), () -> rule.evaluate(same, true, List.of(), Long.MAX_VALUE, nanos));
     assertTrue(messages().startsWith("no backup has been stored for 18"), messages());
   }
 

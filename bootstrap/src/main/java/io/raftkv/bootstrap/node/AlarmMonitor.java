@@ -36,6 +36,7 @@ import io.raftkv.bootstrap.logging.LogSetup;
 import io.raftkv.bootstrap.metrics.BackupMeters;
 import io.raftkv.bootstrap.metrics.DiskMeters;
 import io.raftkv.bootstrap.tls.NodeCertificates;
+import io.raftkv.domain.standby.StandbyState;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.lang.management.ManagementFactory;
@@ -230,16 +231,25 @@ final class AlarmMonitor {
     settings.update(cluster.id(), Duration.ofNanos(System.nanoTime() - startedNanos));
     settingsRule.evaluate(settings.tokenFingerprints(), members, System.nanoTime());
     backupRule.evaluate(
-        backupState.state(), cluster.leadership().isLeader(), members, System.nanoTime());
+        backupState.state(),
+        cluster.leadership().isLeader(),
+        members,
+        knownMillis(),
+        System.nanoTime());
     rules.clocks(time.disagreement(), System.nanoTime());
     rules.duplicates(cluster.duplicates());
-    rules.vote(withheldVote());
+    rules.vote(takesPart ? withheldVote() : null);
     Replication.Participation part = replication.participation();
     rules.comparison(part.mismatches(), part.clockAheadMillis());
     String slow =
         slowness.evaluate(members.size() > 1 ? delays.poll() : null, members, System.nanoTime());
     rules.slowness(slow);
     return slow != null || settings.omitsBackupOf(members);
+  }
+
+  private long knownMillis() {
+    StandbyState standby = groups.first().stateMachine().role().state();
+    return standby != null && standby.isStandby() ? standby.completeMillis() : Long.MAX_VALUE;
   }
 
   /** Returns why the node gives no vote in a group that lacks a leader; null if there is none. */

@@ -70,6 +70,7 @@ final class PeriodicTasks {
   private final NodeEncryption encryption;
   private final NodeValues values;
   private final NodeClock clock;
+  private final ClockJumpFile clockJump;
   private final DiskReserve reserve;
   private final TaskThreads threads = new TaskThreads();
 
@@ -105,6 +106,7 @@ final class PeriodicTasks {
     this.encryption = encryption;
     this.values = values;
     this.clock = clock;
+    this.clockJump = new ClockJumpFile(configuration.value(Settings.DATA_DIR), clock.store());
     this.reserve =
         new DiskReserve(
             List.of(
@@ -116,6 +118,7 @@ final class PeriodicTasks {
 
   /** Starts the tasks of a node that listens, even before it serves. */
   void startMonitors(boolean ownsJvm, HeapGuard guard) {
+    clockJump.resume();
     tls.all().forEach(own -> every(FILES, TaskThread.FILES, own::reload));
     every(HealthEvaluator.PERIOD, this::checkHealth);
     every(HealthEvaluator.PERIOD, endpoints::tick);
@@ -145,6 +148,7 @@ final class PeriodicTasks {
       every(ShardMaintenance.PLANNING, TaskThread.PLANNING, shardMonitor::tick);
     }
     every(MAINTENANCE, this::checkSecurity);
+    every(HealthEvaluator.PERIOD, TaskThread.DATA_DISK, clockJump::update);
     every(DiskProbe.PERIOD, TaskThread.DISK_PROBE, dataDisk::run);
     if (encryption.isRewritten()) {
       every(CATCH_UP, TaskThread.KEYS, this::finishRewrite);

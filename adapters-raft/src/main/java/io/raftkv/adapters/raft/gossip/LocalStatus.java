@@ -106,6 +106,11 @@ public final class LocalStatus {
         clock.report());
   }
 
+  /** Returns why this new node must not join the sender of the report; null if it may. */
+  @Nullable String joinRefusal(PeerStatus member) {
+    return network.joinRefusal(member.securitySettings());
+  }
+
   String unavailableReason() {
     Refusal refusal = serving.refusal();
     if (refusal != null) {

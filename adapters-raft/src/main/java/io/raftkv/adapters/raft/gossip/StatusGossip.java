@@ -49,6 +49,7 @@ public final class StatusGossip {
   private static final String OTHER_CLUSTER = "other_cluster";
   private static final String LOST_DATA = "lost_data";
   private static final String DUPLICATE = "duplicate";
+  private static final String SETTING_MISSING = "setting_missing: ";
 
   private final LocalIdentity identity;
   private final JoinState joinState;
@@ -201,6 +202,20 @@ public final class StatusGossip {
         : null;
   }
 
+  /**
+   * Returns why the new node at the address must get no data: it lacks a protection that this
+   * node's report names. Returns null if it has all. Blocks.
+   *
+   * @throws CompletionException if no node answers in time
+   */
+  public @Nullable String missingProtectionAt(String address, Duration timeout) {
+    return peers.callWhenReady(address, statusRequest(), timeout).join()
+                instanceof PeerMessage.ReportReply(_, String reason)
+            && reason.startsWith(SETTING_MISSING)
+        ? reason.substring(SETTING_MISSING.length())
+        : null;
+  }
+
   private PeerMessage statusRequest() {
     return new PeerMessage.Report(ownReport());
   }
@@ -288,11 +303,8 @@ public final class StatusGossip {
     } else if (!caller.isForeign() && showsOldCopy(report)) {
       leaveAsOldCopy();
     }
-    if (identity.member() == null) {
-      joinState.noteCaller(report.securitySettings());
-      if (isExpectedByUnlisted(report)) {
-        joinState.setExpectedBy(report.nodeId());
-      }
+    if (identity.member() == null && isExpectedByUnlisted(report)) {
+      joinState.setExpectedBy(report.nodeId());
     }
     String rejectionReason = rejectionReasonFor(report, caller);
     if (rejectionReason.isEmpty()) {
@@ -399,6 +411,13 @@ public final class StatusGossip {
   /** Returns why the node that sent the report is not accepted; empty if it is. */
   private String rejectionReasonFor(PeerStatus report, Caller caller) {
     Member member = identity.member();
+    if (member == null
+        && identity.isInFirstGroup()
+        && report.joined()
+        && joinState.mode() instanceof StartMode.Join) {
+      String unprotected = localStatus.joinRefusal(report);
+      return unprotected == null ? "" : SETTING_MISSING + unprotected;
+    }
     if (member == null || report.clusterId() == null) {
       return "";
     }
@@ -436,7 +455,7 @@ public final class StatusGossip {
           + " runs at "
           + current.members().address(report.nodeId())
           + ", so this server has a copy of its files, and stays out; to use the copy for a test,"
-          + " make it a cluster of its own with raftkv recover --force-new-cluster";
+          + " make it a cluster of its own; see raftkv recover";
     }
     ReplicaInfo info = current.info();
     boolean removed =

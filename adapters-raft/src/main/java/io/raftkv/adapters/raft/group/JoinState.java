@@ -1,13 +1,11 @@
 package io.raftkv.adapters.raft.group;
 
 import io.raftkv.adapters.raft.options.StartMode;
-import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** The state of a node without data while it bootstraps or joins a cluster. Thread-safe. */
 public final class JoinState {
-  private volatile List<String> callerSettings = List.of();
   private final StartMode configured;
   private volatile StartMode mode;
   private volatile boolean createdEmpty;
@@ -59,17 +57,5 @@ public final class JoinState {
   /** Returns the last member that expects this node to have data; null if there is none. */
   public @Nullable String expectedBy() {
     return expectedBy;
-  }
-
-  /**
-   * Notes the security settings of the node that has last called this one, which is no member yet.
-   */
-  public void noteCaller(List<String> securitySettings) {
-    callerSettings = securitySettings;
-  }
-
-  /** Returns the settings of {@link #noteCaller}. A leader reports before it admits a node. */
-  public List<String> callerSettings() {
-    return callerSettings;
   }
 }

@@ -6,7 +6,6 @@ import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.member.Member;
 import io.raftkv.adapters.raft.member.Timeline;
 import io.raftkv.adapters.raft.message.PeerMessage;
-import io.raftkv.adapters.raft.network.PeerNetwork;
 import io.raftkv.adapters.raft.options.StartMode;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import io.raftkv.adapters.raft.rpc.TimelineCheck.Caller;
@@ -24,15 +23,12 @@ public final class JoinHandler {
   private final JoinState joinState;
   private final CurrentReplica current;
   private final ReplicaSupervisor supervisor;
-  private final PeerNetwork network;
 
   public JoinHandler(
       LocalIdentity identity,
       JoinState joinState,
       CurrentReplica current,
-      ReplicaSupervisor supervisor,
-      PeerNetwork network) {
-    this.network = network;
+      ReplicaSupervisor supervisor) {
     this.identity = identity;
     this.joinState = joinState;
     this.current = current;
@@ -58,13 +54,6 @@ public final class JoinHandler {
     if (member == null
         && (current.get() == null || !(joinState.mode() instanceof StartMode.Join))) {
       return "it was not started to join a cluster (raft.join_addr)";
-    }
-    String unprotected =
-        member == null && identity.isInFirstGroup()
-            ? network.joinRefusal(joinState.callerSettings())
-            : null;
-    if (unprotected != null) {
-      return unprotected;
     }
     try {
       if (member != null) {

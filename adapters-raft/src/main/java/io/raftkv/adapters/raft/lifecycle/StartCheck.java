@@ -140,7 +140,7 @@ public final class StartCheck {
       // Bitnami's scripts search the log for etcd's words.
       return new Decision.Refused(
           "this node was removed from its cluster, and stays out (in etcd's words, the member has"
-              + " been permanently removed from the cluster); to let it join again, move its"
+              + " been permanently removed from the cluster), as does a copy of a member that was running; to let it join again, move its"
               + " folders away and start it with raft.join_addr");
     }
     String lostEntries = lostEntriesReason(log, covered);

@@ -302,7 +302,8 @@ public final class MembershipChanger {
     }
     gossip.setJoining(nodeId, true);
     try {
-      ChangeReply refusal = prepare(members, nodeId, address);
+      ChangeReply refusal = refusalIfUnprotected(address);
+      refusal = refusal == null ? prepare(members, nodeId, address) : refusal;
       return refusal == null ? add(replica, members, nodeId, address, learner) : refusal;
     } finally {
       gossip.setJoining(nodeId, false);
@@ -340,6 +341,10 @@ public final class MembershipChanger {
    */
   private @Nullable ChangeReply replace(
       Replica replica, Members members, String nodeId, String address) {
+    ChangeReply unprotected = refusalIfUnprotected(address); // while the cluster still misses it
+    if (unprotected != null) {
+      return unprotected;
+    }
     Set<String> reachable = reachable(members);
     reachable.remove(nodeId);
     ChangeReply removed = takeOutMember(replica, members, nodeId, reachable);
@@ -361,10 +366,6 @@ public final class MembershipChanger {
     if (clusterId == null) {
       return new ChangeReply.Unavailable(Refusal.RECOVERING);
     }
-    if (identity.isInFirstGroup()) {
-      // The node compares its security settings with those in this node's report.
-      var _ = gossip.pollWhenReady(nodeId, address, PREPARE_TIMEOUT).join();
-    }
     try {
       PeerMessage response =
           peers
@@ -384,11 +385,27 @@ public final class MembershipChanger {
       }
       return new ChangeReply.Refused("cannot_join", "no RaftKV node answers at " + address);
     } catch (CompletionException e) {
-      Throwable why = e.getCause() == null ? e : e.getCause();
-      return new ChangeReply.Refused(
-          "unreachable",
-          why.getMessage() + "; start it with raft.join_addr, reachable from the leader");
+      return unreachable(e);
     }
+  }
+
+  private @Nullable ChangeReply refusalIfUnprotected(String address) {
+    try {
+      String reason =
+          identity.isInFirstGroup() ? gossip.missingProtectionAt(address, PREPARE_TIMEOUT) : null;
+      return reason == null
+          ? null
+          : new ChangeReply.Refused("cannot_join", "the node at " + address + " says: " + reason);
+    } catch (CompletionException e) {
+      return unreachable(e);
+    }
+  }
+
+  private static ChangeReply unreachable(CompletionException e) {
+    Throwable why = e.getCause() == null ? e : e.getCause();
+    return new ChangeReply.Refused(
+        "unreachable",
+        why.getMessage() + "; start it with raft.join_addr, reachable from the leader");
   }
 
   private @Nullable ChangeReply change(

@@ -72,6 +72,9 @@ public record DataDirectory(
   /** The file that names the security settings of the last run, one on each line. */
   public static final String SECURITY = "security-settings";
 
+  /** The file with the size of a jump of the clocks that the store has not followed yet. */
+  public static final String CLOCK_JUMP = "clock-jump";
+
   /** The file with the times of erasures. */
   public static final String ERASURE = "last-erasure";
 

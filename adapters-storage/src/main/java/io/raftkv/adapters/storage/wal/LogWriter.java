@@ -369,7 +369,8 @@ final class LogWriter {
           folder.describe(segmentName)
               + " has vanished or was replaced, so only this process may still have the newest"
               + " writes; do not stop it: move the file back, or save the store with kvcli backup"
-              + " FILE, and restore that file";
+              + " FILE, and restore that file. The backup needs the folder snapshots beside this one;"
+              + " create it if it is gone too";
       LOG.error("writes are refused: {}", loss);
     }
   }

@@ -9,6 +9,7 @@ import io.raftkv.system.harness.Await;
 import io.raftkv.system.harness.ClusterNode;
 import io.raftkv.system.harness.ClusterProcesses;
 import io.raftkv.system.harness.Clusters;
+import io.raftkv.system.harness.NodeResponse;
 import io.raftkv.system.harness.ShardAdmin;
 import io.raftkv.system.harness.Shell;
 import io.raftkv.system.harness.SickMachine;
@@ -20,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -114,7 +116,8 @@ final class SilentFaultsIT {
     machine.hangSyncsOf(backups.toString());
     assertEquals(201, alone.client().put("a", "1").status());
 
-    assertNames(awaitAlarm(alone, "backup_stalled", PROMPTLY), "the continuous backup is");
+    assertNames(
+        awaitAlarm(alone, "backup_stalled", PROMPTLY), "the continuous backup has stored nothing");
     assertEquals(0, alone.stop());
   }
 
@@ -145,6 +148,40 @@ final class SilentFaultsIT {
         () ->
             Math.abs(late.client().get("/keys/cart/ttl").json().number("ttl_seconds") - 3_500)
                 <= 100);
+  }
+
+  @Test
+  void aKeyKeepsItsLifetimeIfTheServerIsKilledSoonAfterItsClockWasSet(@TempDir Path folder)
+      throws IOException {
+    ClusterProcesses cluster = CLUSTERS.open(new Loopback());
+    ClusterNode alone = cluster.add();
+    SickMachine machine = new SickMachine(folder);
+    machine.setClockAhead(Duration.ofHours(-3));
+    alone.inProcess(false);
+    alone.environment(machine.environment());
+    cluster.startAlone(alone);
+    cluster.awaitReady(List.of(alone));
+    assertEquals(201, alone.client().call("PUT", "/keys/short?ttl=1h", "1").status());
+    assertEquals(201, alone.client().call("PUT", "/keys/long?ttl=5h", "1").status());
+    machine.repair();
+    Path mark = alone.folder().resolve("data/clock-jump");
+    Await.until(PROMPTLY, "the jump is stored", () -> Files.exists(mark));
+
+    alone.kill();
+    alone.restart();
+
+    Map.of("short", 3_500, "long", 17_900)
+        .forEach(
+            (key, seconds) ->
+                Await.until(
+                    PROMPTLY,
+                    key + " has its lifetime",
+                    () -> {
+                      NodeResponse left = alone.client().get("/keys/" + key + "/ttl");
+                      return left.status() == 200
+                          && Math.abs(left.json().number("ttl_seconds") - seconds) <= 100;
+                    }));
+    Await.until(PROMPTLY, "the jump is forgotten", () -> Files.notExists(mark));
   }
 
   @Test

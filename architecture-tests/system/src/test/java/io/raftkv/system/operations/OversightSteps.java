@@ -36,6 +36,9 @@ record OversightSteps(Deployment deployment, Mistake mistake) {
       Checks.require(
           Folders.files(node.folder()).stream().noneMatch(file -> file.toString().contains("log_")),
           node + " has got data that it cannot encrypt");
+      ClusterNode other =
+          site.nodes().stream().filter(one -> !one.equals(node)).findFirst().orElseThrow();
+      awaitAlarm(other, SickSteps.PROMPTLY, "member_silent", node + " does not answer");
       node.kill();
       deployment.moveAside(node.folder());
     }

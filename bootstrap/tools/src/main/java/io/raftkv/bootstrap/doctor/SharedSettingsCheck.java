@@ -37,7 +37,10 @@ final class SharedSettingsCheck implements Check {
     return differences.isEmpty()
         ? List.of(
             Finding.ok(
-                SUBJECT, "the settings agree with those of " + String.join(", ", members.keySet())))
+                SUBJECT,
+                "the settings agree with those of "
+                    + String.join(", ", members.keySet())
+                    + "; secrets are not checked, since only running nodes compare them"))
         : differences.stream()
             .map(
                 one ->

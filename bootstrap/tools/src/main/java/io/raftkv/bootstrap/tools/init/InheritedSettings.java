@@ -63,6 +63,9 @@ record InheritedSettings(Map<String, String> texts, List<String> notes) {
               + String.join(", ", texts.keySet())
               + ". The new machine needs the files, folders and credentials that these name");
     }
+    notes.add(
+        "auth.jwt_secret and raft.cluster_token come from the folder secrets. If you have replaced"
+            + " them on the members, replace them in the new file too");
     SharedSettings.differences(members)
         .forEach(difference -> notes.add("The members differ: " + difference.text()));
     return new InheritedSettings(texts, notes);

@@ -23,7 +23,8 @@ final class InheritedSettingsTest {
     assertEquals(
         "#\nauth:\n  token_expiry: '2h'\n  enabled: true\nbackup:\n  to: '/mnt/ann''s'\n",
         inherited.addTo("#\nauth:\n  enabled: true\n"));
-    assertEquals(2, inherited.notes().size());
-    assertTrue(inherited.notes().getLast().startsWith("Add standby.api_key yourself"));
+    assertEquals(3, inherited.notes().size());
+    assertTrue(inherited.notes().get(1).startsWith("Add standby.api_key yourself"));
+    assertTrue(inherited.notes().get(2).startsWith("auth.jwt_secret and raft.cluster_token"));
   }
 }
