@@ -109,13 +109,34 @@ public final class RestorePoints {
         }
         String why = end + 1 < files.size() ? chain.missingBefore(files.get(end + 1)) : gap;
         brokenEnd = end + 1 < files.size() ? why : null;
-        if (backup.storedMillis() < files.get(end).millis()) {
-          spans.add(new Span(backup.storedMillis(), files.get(end).millis() - 1, why));
+        long from = firstMillis(chain, files.subList(first, end + 1), backup);
+        if (from < files.get(end).millis()) {
+          spans.add(new Span(from, files.get(end).millis() - 1, why));
         } else if (why != null) {
           damage.add(why);
         }
       }
     }
+  }
+
+  /**
+   * Returns the first time to which these files lead from the backup. A file that has only a part
+   * of the shards' records may end later than the backup, and still lack some that the backup has.
+   */
+  private static long firstMillis(Chain chain, List<ChangeFile> files, BaseBackup backup)
+      throws IOException {
+    long from = backup.storedMillis();
+    try {
+      for (ChangeFile file : files) {
+        if (chain.header(file).to().covers(backup.position())) {
+          break;
+        }
+        from = Math.max(from, file.millis());
+      }
+    } catch (BrokenChainException e) {
+      // A restore that needs this file reports the damage.
+    }
+    return from;
   }
 
   /** Returns the times that can be restored if the files are sound, oldest first. */

@@ -15,7 +15,18 @@ class ClusterSimulationTest {
   /** Seeds that together reach all rare events. The first has checkpoints of leases. */
   private static final List<Long> SEEDS =
       List.of(
-          1001L, 1002L, 1011L, 1019L, 1025L, 1036L, 1038L, 1045L, 1046L, 5001L, 239487636981571L);
+          1001L,
+          1002L,
+          1011L,
+          1019L,
+          1025L,
+          1036L,
+          1038L,
+          1045L,
+          1046L,
+          5001L,
+          239487636981571L,
+          11447782277752L);
 
   /** Any change of the product changes what a seed reaches, so further seeds may have to help. */
   private static final int FURTHER_SEEDS_MAX = 100;

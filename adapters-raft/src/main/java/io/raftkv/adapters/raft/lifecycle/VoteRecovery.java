@@ -157,7 +157,7 @@ public final class VoteRecovery {
             + " raftkv recover --confirm-move DATA_DIR, and start it again"
         : "this node's log has lost acknowledged writes"
             + waits
-            + ". If that is never, see raftkv recover";
+            + ". If they are lost for good, see raftkv recover";
   }
 
   /** Logs once which members this node waits for, after they have been silent for a second. */

@@ -334,7 +334,7 @@ final class DataRecipesIT {
       page.run("raftkv restore", "Restored 10 keys");
       page.prepare("rm -r data; mv sound data");
       site.startEtcd(page);
-      page.run("check-etcd", "effect of flag --enable-pprof\nThe swap will work");
+      page.run("check-etcd", "damage in the members' files\nThe swap will work");
       page.runNext(true); // dump
       page.runUntil("--dry-run");
       page.runNext(true);

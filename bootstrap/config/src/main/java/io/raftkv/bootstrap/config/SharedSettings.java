@@ -37,11 +37,17 @@ public final class SharedSettings {
       Configuration configuration, UnaryOperator<String> fingerprint) {
     Map<String, String> texts = new TreeMap<>();
     for (Setting<?> setting : SHARED) {
-      if (configuration.isSet(setting)) {
+      if (configuration.isSet(setting) && !isImplied(setting, configuration)) {
         texts.put(setting.name(), reported(setting, configuration, fingerprint));
       }
     }
     return texts;
+  }
+
+  /** Returns whether a setting only spells out what its default {@code auto} means. */
+  private static boolean isImplied(Setting<?> setting, Configuration configuration) {
+    return setting.equals(TlsSettings.PEER_ENABLED)
+        && TlsSettings.securesPeers(configuration) == configuration.value(Settings.TLS_ENABLED);
   }
 
   private static String reported(

@@ -26,7 +26,7 @@ final class SharedSettingsTest {
         List.of(),
         differences(
             report("--auth.token-expiry=60m", "--backup.to=/b", "--cache.enabled=false"),
-            report("--backup.to=/b/", "--shards.replicas=3")));
+            report("--backup.to=/b/", "--shards.replicas=3", "--tls.peer-enabled=false")));
   }
 
   @Test
