@@ -11,6 +11,7 @@ import contextlib
 import http.client
 import json
 import os
+import pathlib
 import re
 import shutil
 import statistics
@@ -183,6 +184,12 @@ def equally_slow(dist: str, tools: str) -> None:
         print(f"\nWith all disks equally slow: {members[0].term() - term} new terms, {lost} lost writes.")
 
 
+def raised_alarms(members: list[Member]) -> list[str]:
+    """Returns the codes of the alarms that the members have logged since their first start."""
+    logs = "".join(pathlib.Path(member.data + ".log").read_text(errors="replace") for member in members)
+    return sorted(set(re.findall(r"\(alarm (\w+)\)", logs)))
+
+
 def full_load(dist: str, tools: str) -> None:
     """Puts random keys through 128 connections at each member, as fast as the cluster takes them."""
     with open(f"{tools}/puts.lua", "w") as script:
@@ -197,7 +204,7 @@ def full_load(dist: str, tools: str) -> None:
         rate = sum(map(float, re.findall(r"Requests/sec: *([\d.]+)", reports)))
         refused = sum(map(int, re.findall(r"Non-2xx or 3xx responses: *(\d+)", reports)))
         print(f"\nIn {FULL_LOAD_SECONDS} s at {rate:.0f} puts a second: {members[0].term() - term} new terms, "
-              f"{refused} refused puts.")
+              f"{refused} refused puts, alarms: {', '.join(raised_alarms(members)) or 'none'}.")
 
 
 def main() -> int:

@@ -25,6 +25,13 @@ public record ClockCorrection(long millis) {
     return commands.stream().map(this::correct).toList();
   }
 
+  /** Shifts only the deadlines of keys: a mere delay must not extend a credential. */
+  List<Command> correctDeadlines(List<Command> commands) {
+    return commands.stream()
+        .map(one -> one.unwrapped() instanceof Command.ChangeAccess ? one : correct(one))
+        .toList();
+  }
+
   private Command correct(Command command) {
     return switch (command) {
       case Command.Change change -> correct(change);

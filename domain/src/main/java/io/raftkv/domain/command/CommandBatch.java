@@ -30,9 +30,9 @@ public record CommandBatch(long proposedAtMillis, List<Command> commands) {
    *
    * <p>A time ahead of the leader's clock is replaced by the leader's time. If the two clocks
    * differ by {@link #CLOCKS_APART_MILLIS} or more, the proposer's clock is wrong. Then all times
-   * in the commands are shifted by the difference, so that each time to live keeps its length. That
-   * also holds for a time that is {@link #LATE_MILLIS} behind: the proposer's machine may have been
-   * paused, and cannot know that yet.
+   * in the commands are shifted by the difference, so that each time to live keeps its length. The
+   * deadlines of keys are also shifted if the time is {@link #LATE_MILLIS} behind: the proposer's
+   * machine may have been paused, and cannot know that yet.
    *
    * @param leaderMillis the leader's clock, in milliseconds since the epoch
    */
@@ -40,7 +40,7 @@ public record CommandBatch(long proposedAtMillis, List<Command> commands) {
     if (proposedAtMillis > leaderMillis - CLOCKS_APART_MILLIS && proposedAtMillis <= leaderMillis) {
       long lag = leaderMillis - proposedAtMillis;
       List<Command> shifted =
-          lag < LATE_MILLIS ? commands : new ClockCorrection(lag).correct(commands);
+          lag < LATE_MILLIS ? commands : new ClockCorrection(lag).correctDeadlines(commands);
       return shifted.equals(commands) ? this : new CommandBatch(leaderMillis, shifted);
     }
     ClockCorrection correction = ClockCorrection.between(proposedAtMillis, leaderMillis);

@@ -43,6 +43,13 @@ final class CommandBatchTest {
   }
 
   @Test
+  void aDelayChangesNoTimeOfACredential() {
+    var use = new AccessChange.RecordKeyUse(List.of(new AccessChange.Use(Access.id(4), NOW - 1)));
+    CommandBatch batch = new CommandBatch(NOW - 40_000, List.of(new Command.ChangeAccess(use)));
+    assertSame(batch, batch.withLeaderTime(NOW));
+  }
+
+  @Test
   void replacesATimeSlightlyAheadAndKeepsTheCommands() {
     CommandBatch batch = new CommandBatch(NOW + 4 * MINUTE, List.of(put(NOW + 5)));
     assertEquals(new CommandBatch(NOW, batch.commands()), batch.withLeaderTime(NOW));

@@ -88,6 +88,7 @@ final class RollingRestartIT {
       }
     }
     System.out.println("a rolling restart under " + load);
+    cluster.nodes().forEach(node -> assertEquals(List.of(), node.raisedAlarms()));
     assertEquals(List.of(), load.unknownWrites());
     assertEquals(List.of(), load.badReads());
   }

@@ -340,4 +340,15 @@ public final class ClusterNode implements AutoCloseable {
   public String toString() {
     return name;
   }
+
+  /**
+   * Returns the log's lines that raise an alarm, since the last start. A slow node does not count:
+   * on a machine that is shared with other tests, that alarm may be true.
+   */
+  public List<String> raisedAlarms() {
+    return logOfLastStart()
+        .lines()
+        .filter(line -> line.matches(".*\\(alarm (?!node_slow)\\w+\\).*"))
+        .toList();
+  }
 }

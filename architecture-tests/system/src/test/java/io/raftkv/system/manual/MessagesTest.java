@@ -210,10 +210,14 @@ final class MessagesTest {
                 "operations.OversightsIT#nothingFailsInSilenceAndEachAlarmEnds";
             case CONNECTIONS_FULL -> "process.AdviceIT#aFullPortNeedsAHigherLimit";
           };
+      List<String> parts = List.of(test.split("#", 2));
       assertTrue(
-          DiscoverySelectors.selectMethod("io.raftkv.system." + test)
-              .getJavaMethod()
-              .isAnnotationPresent(Test.class),
+          Stream.of(
+                  DiscoverySelectors.selectClass("io.raftkv.system." + parts.getFirst())
+                      .getJavaClass()
+                      .getDeclaredMethods())
+              .filter(method -> method.getName().equals(parts.getLast()))
+              .anyMatch(method -> method.isAnnotationPresent(Test.class)),
           test);
     }
   }

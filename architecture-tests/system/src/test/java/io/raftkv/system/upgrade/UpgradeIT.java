@@ -98,6 +98,7 @@ class UpgradeIT {
 
     BankHistory history = bank.finish();
     System.out.println("an upgrade from " + from() + " under " + load + "; " + history);
+    cluster.nodes().forEach(node -> assertEquals(List.of(), node.raisedAlarms()));
     assertEquals(List.of(), history.violations());
     assertEquals(List.of(), load.badReads());
     assertEquals(List.of(), load.unknownWrites());

@@ -57,10 +57,11 @@ final class CertificatesCheckTest {
     now = now.plus(Duration.ofDays(350));
     List<Finding> findings = check(CertificateSpec.node("n1"), "rw-r--r--", "db.example");
     assertEquals(
-        "WARN tls.cert_file, FAIL tls.cert_file, WARN tls.key_file",
+        "WARN tls.cert_file, WARN certificates, FAIL tls.cert_file, WARN tls.key_file",
         Checked.brief(findings),
         findings::toString);
-    assertTrue(findings.get(1).text().contains("db.example"), findings::toString);
+    assertTrue(findings.get(1).text().contains("the authority CN=authority"), findings::toString);
+    assertTrue(findings.get(2).text().contains("db.example"), findings::toString);
   }
 
   @Test
