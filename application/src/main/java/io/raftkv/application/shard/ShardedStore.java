@@ -54,6 +54,10 @@ final class ShardedStore implements KeyValueStore {
 
   @Override
   public <R> CompletableFuture<R> execute(KvRequest<R> request) {
+    if (groups.first().readGate().unavailableReason() == Refusal.REMOVED) {
+      // The shards would still take the requests of a node that the cluster has put out.
+      return CompletableFuture.completedFuture(request.refused(Refusal.REMOVED));
+    }
     WriteHold hold = groups.first().store().hold();
     if (hold != null && request instanceof KvRequest.Write<R>) {
       return CompletableFuture.completedFuture(request.refused(hold.refusal()));

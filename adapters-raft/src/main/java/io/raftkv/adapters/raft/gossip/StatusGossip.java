@@ -1,7 +1,6 @@
 package io.raftkv.adapters.raft.gossip;
 
 import io.raftkv.adapters.raft.group.CurrentReplica;
-import io.raftkv.adapters.raft.group.Duplicates;
 import io.raftkv.adapters.raft.group.JoinState;
 import io.raftkv.adapters.raft.group.RaftThreads;
 import io.raftkv.adapters.raft.group.ServingState;
@@ -16,6 +15,7 @@ import io.raftkv.adapters.raft.peer.PeerCalls;
 import io.raftkv.adapters.raft.replica.Members;
 import io.raftkv.adapters.raft.replica.Replica;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
+import io.raftkv.adapters.raft.rpc.Duplicates;
 import io.raftkv.adapters.raft.rpc.TimelineCheck.Caller;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.clock.StoreClock;
@@ -551,6 +551,7 @@ public final class StatusGossip {
       case DUPLICATE ->
           threads.work(
               () -> {
+                duplicates.addSelf();
                 changeMember(Member::markedRemoved);
                 serving.stop(Refusal.REMOVED, rejectionReason);
               });

@@ -1,6 +1,5 @@
 package io.raftkv.adapters.raft.network;
 
-import io.raftkv.adapters.raft.group.Duplicates;
 import io.raftkv.adapters.raft.group.RaftThreads;
 import io.raftkv.adapters.raft.link.PeerThreads;
 import io.raftkv.adapters.raft.log.LostWrites;
@@ -15,6 +14,7 @@ import io.raftkv.adapters.raft.options.RaftOptions;
 import io.raftkv.adapters.raft.peer.PeerCalls;
 import io.raftkv.adapters.raft.peer.PeerChannels;
 import io.raftkv.adapters.raft.peer.PeerEndpoint;
+import io.raftkv.adapters.raft.rpc.Duplicates;
 import io.raftkv.adapters.raft.rpc.PeerGroups;
 import io.raftkv.adapters.raft.rpc.PeerSecurity;
 import io.raftkv.adapters.raft.rpc.TimelineCheck;
@@ -56,7 +56,6 @@ public final class PeerNetwork implements AutoCloseable {
   private volatile AdvertisedAddresses clients = AdvertisedAddresses.NONE;
   private volatile String origin = "";
   private volatile Function<List<String>, @Nullable String> joinCheck = _ -> null;
-  private final Duplicates duplicates = new Duplicates(System::nanoTime);
   private volatile boolean stopping;
   private volatile boolean closed;
 
@@ -142,7 +141,7 @@ public final class PeerNetwork implements AutoCloseable {
 
   /** Returns the servers that run with a copy of a member's files. */
   public Duplicates duplicates() {
-    return duplicates;
+    return groups.duplicates();
   }
 
   public NetworkOptions options() {

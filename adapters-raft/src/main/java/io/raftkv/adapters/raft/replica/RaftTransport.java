@@ -124,6 +124,10 @@ final class RaftTransport implements ServerFactory, RaftServerRpc, FollowerAppen
 
   @Override
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+    if (network.groups().duplicates().includesSelf()) {
+      // Its own vote would be the member's second one in the term.
+      throw new IOException("this node asks for no votes, since it is a copy of a member");
+    }
     if (isTruncating.getAsBoolean()) {
       // As the leader, this node would count its own disk for entries that are not on it.
       throw new IOException("this node asks for no votes until its disk has cut off old entries");

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class PeerGroups implements GroupsService.Groups {
   private final Map<String, PeerHandler> handlers = new ConcurrentHashMap<>();
   private final Map<RaftGroupId, GuardedReplica> replicas = new ConcurrentHashMap<>();
+  private final Duplicates duplicates = new Duplicates(System::nanoTime);
   private final RaftMemory memory;
 
   public PeerGroups(RaftMemory memory) {
@@ -34,6 +35,11 @@ public final class PeerGroups implements GroupsService.Groups {
     if (handlers.putIfAbsent(name, handler) != null) {
       throw new IllegalArgumentException("this node already takes part in the group " + name);
     }
+  }
+
+  /** Returns the servers that run with a copy of a member's files, for all groups. */
+  public Duplicates duplicates() {
+    return duplicates;
   }
 
   /** Returns the memory for the cached entries of one group's log. */

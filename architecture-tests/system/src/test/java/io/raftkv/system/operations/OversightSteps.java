@@ -91,7 +91,10 @@ record OversightSteps(Deployment deployment, Mistake mistake) {
     }
     Await.pass(Duration.ofSeconds(5)); // in which the clone could take its place
     site.start();
-    Checks.require(!deployment.clients().tryWrite(clone), clone + " takes writes");
+    for (String prefix : Clients.PREFIXES) {
+      int status = clone.client().delete(prefix + "never-written").status();
+      Checks.require(status == 503, clone + " answers a deletion in " + prefix + " with " + status);
+    }
     clone.stop();
   }
 

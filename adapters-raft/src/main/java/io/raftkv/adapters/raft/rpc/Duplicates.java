@@ -1,4 +1,4 @@
-package io.raftkv.adapters.raft.group;
+package io.raftkv.adapters.raft.rpc;
 
 import java.time.Duration;
 import java.util.Map;
@@ -19,6 +19,7 @@ public final class Duplicates {
 
   private final Map<String, Seen> byMember = new ConcurrentHashMap<>();
   private final LongSupplier nanoTime;
+  private volatile boolean includesSelf;
 
   private record Seen(String address, long atNanos) {}
 
@@ -29,6 +30,15 @@ public final class Duplicates {
   /** Notes that a second server has the member's name and files, and runs at this address. */
   public void add(String member, String address) {
     byMember.put(member, new Seen(address, nanoTime.getAsLong()));
+  }
+
+  /** Notes that the members have found this very server to be a duplicate. */
+  public void addSelf() {
+    includesSelf = true;
+  }
+
+  public boolean includesSelf() {
+    return includesSelf;
   }
 
   /** Returns whether the server at the address is known as a duplicate of the member. */
