@@ -2,6 +2,7 @@ package io.raftkv.application.backup;
 
 import io.raftkv.application.api.admin.Backups;
 import io.raftkv.application.api.admin.NodeStatus;
+import io.raftkv.application.clock.StoreClock;
 import io.raftkv.application.health.Readiness;
 import io.raftkv.application.port.Environment;
 import io.raftkv.application.port.backup.BackupObserver;
@@ -156,6 +157,9 @@ public final class BackupSchedule implements Backups {
    * @param hasQuorum whether the node is ready, and so can confirm that its state is current
    */
   public void takeIfDue(boolean hasQuorum) {
+    if (hasQuorum && clock instanceof StoreClock store && !store.settle()) {
+      return; // the backup would get the date of this machine's clock, which may be wrong
+    }
     if (hasQuorum) {
       takeRequested();
     } else {

@@ -27,7 +27,8 @@ class ClusterSimulationTest {
           5001L,
           239487636981571L,
           11447782277752L,
- 260290189612381L);
+          260290189612381L,
+          225544969195399L);
 
   /** Any change of the product changes what a seed reaches, so further seeds may have to help. */
   private static final int FURTHER_SEEDS_MAX = 100;
