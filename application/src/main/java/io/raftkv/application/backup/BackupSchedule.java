@@ -158,7 +158,7 @@ public final class BackupSchedule implements Backups {
    */
   public void takeIfDue(boolean hasQuorum) {
     if (hasQuorum && clock instanceof StoreClock store && !store.settle()) {
-      return; // the backup would get the date of this machine's clock, which may be wrong
+      return; // the backup must not get the date of this machine's clock, which may be wrong
     }
     if (hasQuorum) {
       takeRequested();

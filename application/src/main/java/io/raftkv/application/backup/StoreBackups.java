@@ -3,6 +3,7 @@ package io.raftkv.application.backup;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.BackupReply;
 import io.raftkv.application.api.admin.Snapshots;
+import io.raftkv.application.clock.StoreClock;
 import io.raftkv.application.port.Environment;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.backup.BackupFormat;
@@ -181,6 +182,7 @@ public final class StoreBackups {
     if (nameless != null) {
       return new Result.Refused(nameless);
     }
+    boolean knowsTime = !(clock instanceof StoreClock store) || store.settle();
     Instant now = clock.instant(); // later writes may be missing
     // Opening a file that was just written is fast enough for the thread that wrote it.
     return switch (snapshots.backup(Runnable::run).join()) {
@@ -199,6 +201,10 @@ public final class StoreBackups {
         try (contents) {
           if (doubt != null && !withoutQuorum) {
             yield refused(doubt);
+          }
+          if (doubt == null && !knowsTime) {
+            // The quorum has come meanwhile, and the next attempt gets the store's date.
+            yield new Result.Unneeded();
           }
           if (doubt != null && list().stream().anyMatch(old -> old.revision() >= name.revision())) {
             yield new Result.Unneeded();
