@@ -38,7 +38,10 @@ public final class BatchFormat {
   /** The format that also has leases with negative ids. */
   public static final int ELEVENTH = 11;
 
-  public static final int NEWEST = ELEVENTH;
+  /** The format that also has the labels of changes. */
+  public static final int TWELFTH = 12;
+
+  public static final int NEWEST = TWELFTH;
 
   /** The longest key of the first format, in bytes. */
   public static final int SHORT_KEY_MAX = 0xFFFF;

@@ -1,5 +1,6 @@
 package io.raftkv.client;
 
+import io.raftkv.protocol.v1.BeginChangeRequest;
 import io.raftkv.protocol.v1.CompactRequest;
 import io.raftkv.protocol.v1.CompactResponse;
 import io.raftkv.protocol.v1.DeleteRangeRequest;
@@ -36,8 +37,14 @@ import org.jspecify.annotations.Nullable;
 public final class AsyncKv {
   private final ClientCore core;
   private final Duration deadline;
+  private final ChangeHeaders change;
 
   AsyncKv(ClientCore core, Duration deadline) {
+    this(core, deadline, ChangeHeaders.NONE);
+  }
+
+  private AsyncKv(ClientCore core, Duration deadline, ChangeHeaders change) {
+    this.change = change;
     this.core = core;
     this.deadline = deadline;
   }
@@ -50,7 +57,50 @@ public final class AsyncKv {
    */
   public AsyncKv withDeadline(Duration perCall) {
     RaftKvClientBuilder.checkDeadline(perCall);
-    return new AsyncKv(core, perCall);
+    return new AsyncKv(core, perCall, change);
+  }
+
+  /**
+   * Begins a change, and returns the operations whose writes belong to it. The store's history
+   * shows them as one row, and one undo takes them back. They are not atomic, and a change needs no
+   * end. Fails with {@code unimplemented} at a server before 1.3.
+   *
+   * @param message the reason, for people; may be empty
+   * @throws IllegalArgumentException if the message has more than 1,000 bytes
+   */
+  public CompletableFuture<AsyncKv> beginChange(String message) {
+    AsyncKv described = withMessage(message);
+    return RetriedCall.start(
+        core,
+        CallSpec.read(
+            KVGrpc.getBeginChangeMethod(),
+            BeginChangeRequest.getDefaultInstance(),
+            response -> described.inChange(response.getId())),
+        deadline);
+  }
+
+  /**
+   * Returns the operations whose writes belong to a change that has begun, also in another process.
+   *
+   * @param id the {@link #changeId} of that change
+   * @throws IllegalArgumentException if the text is no such id
+   */
+  public AsyncKv inChange(String id) {
+    return new AsyncKv(core, deadline, new ChangeHeaders(id, change.message()));
+  }
+
+  /**
+   * Returns the same operations with a message, which the history keeps with each write.
+   *
+   * @throws IllegalArgumentException if the message has more than 1,000 bytes
+   */
+  public AsyncKv withMessage(String message) {
+    return new AsyncKv(core, deadline, new ChangeHeaders(change.id(), message));
+  }
+
+  /** Returns the id for {@code kvcli undo --change}; empty if each write is a change of its own. */
+  public Optional<String> changeId() {
+    return Optional.of(change.id()).filter(id -> !id.isEmpty());
   }
 
   Duration deadline() {
@@ -200,7 +250,7 @@ public final class AsyncKv {
             KVGrpc.getPutMethod(),
             id -> request.setRequestId(id).build(),
             response -> done.apply(new Written(response.getRevision(), response.getVersion())));
-    return RetriedCall.start(core, spec.expecting(expected), deadline);
+    return RetriedCall.start(core, spec.expecting(expected), deadline, change);
   }
 
   private static <T> @Nullable Conditional<T> notMet(AttemptFailure failure) {
@@ -247,7 +297,7 @@ public final class AsyncKv {
             KVGrpc.getDeleteMethod(),
             id -> request.setRequestId(id).build(),
             response -> done.apply(new Deleted(response.getRevision(), response.getExisted())));
-    return RetriedCall.start(core, spec.expecting(expected), deadline);
+    return RetriedCall.start(core, spec.expecting(expected), deadline, change);
   }
 
   /**
@@ -288,7 +338,8 @@ public final class AsyncKv {
             KVGrpc.getDeleteRangeMethod(),
             id -> request.setRequestId(id).build(),
             response -> new DeletedRange(response.getRevision(), response.getDeleted())),
-        deadline);
+        deadline,
+        change);
   }
 
   /**
@@ -335,7 +386,8 @@ public final class AsyncKv {
                 failure.fromServer() && failure.code().equals("key_not_found")
                     ? OptionalLong.empty()
                     : null),
-        deadline);
+        deadline,
+        change);
   }
 
   /**
@@ -349,7 +401,8 @@ public final class AsyncKv {
         CallSpec.write(
                 KVGrpc.getTxnMethod(), id -> request.setRequestId(id).build(), Messages::result)
             .weighing(weight(operations)),
-        deadline);
+        deadline,
+        change);
   }
 
   private static int weight(int operations) {
@@ -369,7 +422,8 @@ public final class AsyncKv {
                 id -> OrderedTxnRequest.newBuilder().setTxn(txn).setRequestId(id).build(),
                 OrderedMessages::result)
             .weighing(weight(transaction.remembered())),
-        deadline);
+        deadline,
+        change);
   }
 
   /**
@@ -391,6 +445,7 @@ public final class AsyncKv {
                 failure.fromServer() && failure.code().equals("compacted")
                     ? failure.detail("oldest_revision")
                     : null),
-        deadline);
+        deadline,
+        change);
   }
 }

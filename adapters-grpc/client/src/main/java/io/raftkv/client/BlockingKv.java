@@ -31,6 +31,26 @@ public sealed interface BlockingKv permits RaftKvClient, BlockingView {
     return new BlockingView(async().withDeadline(perCall));
   }
 
+  /** Works as {@link AsyncKv#beginChange}. */
+  default BlockingKv beginChange(String message) {
+    return new BlockingView(Blocking.of(async().beginChange(message)));
+  }
+
+  /** Works as {@link AsyncKv#inChange}. */
+  default BlockingKv inChange(String id) {
+    return new BlockingView(async().inChange(id));
+  }
+
+  /** Works as {@link AsyncKv#withMessage}. */
+  default BlockingKv withMessage(String message) {
+    return new BlockingView(async().withMessage(message));
+  }
+
+  /** Works as {@link AsyncKv#changeId}. */
+  default Optional<String> changeId() {
+    return async().changeId();
+  }
+
   /** Returns the operations on the cluster: members, leadership and snapshots. */
   default BlockingCluster cluster() {
     return new BlockingCluster(async().cluster());

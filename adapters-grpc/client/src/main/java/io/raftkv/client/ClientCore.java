@@ -26,6 +26,7 @@ final class ClientCore {
   private final ClientThreads threads;
   private final Endpoints endpoints;
   private final LeaseRenewals renewals = new LeaseRenewals(this);
+  private final Losses losses = new Losses();
   private final Router router = new Router(this);
   private final NearestEndpoint nearest = new NearestEndpoint(this);
   private final WriteWindow window = new WriteWindow(WAITING_WRITES_MAX);
@@ -58,6 +59,10 @@ final class ClientCore {
 
   Endpoints endpoints() {
     return endpoints;
+  }
+
+  Losses losses() {
+    return losses;
   }
 
   Router router() {

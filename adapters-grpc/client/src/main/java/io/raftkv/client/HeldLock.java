@@ -44,24 +44,24 @@ public final class HeldLock implements AutoCloseable {
   }
 
   /**
-   * Returns whether the lease is certainly alive, by the clock of this machine. The answer can be
-   * outdated when the caller uses it.
+   * Returns whether the lease is certainly alive, by the clock of this machine, and the lock's key
+   * is not known to be deleted. The answer can be outdated when the caller uses it.
    */
   public boolean isHeld() {
     return lease.isAlive();
   }
 
   /**
-   * Returns a future that completes with the reason when the lease is lost. It is cancelled if the
-   * lock is closed before.
+   * Returns a future that completes with the reason when the lock is lost: its lease has ended, or
+   * somebody has deleted its key. It is cancelled if the lock is closed before.
    */
   public CompletableFuture<RaftKvException> lost() {
     return lease.lost();
   }
 
   /**
-   * Runs the action when the lease is lost, as {@link Lease#onLost} does. The client does not
-   * notice that somebody deletes the lock's key; {@link #stillHeld} does.
+   * Runs the action when the lock is lost, as {@link Lease#onLost} does. The client notices the
+   * deletion of the lock's key only if it may read that key.
    */
   public void onLost(Consumer<RaftKvException> action) {
     lease.onLost(action);

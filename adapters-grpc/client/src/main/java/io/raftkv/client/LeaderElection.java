@@ -81,7 +81,7 @@ public final class LeaderElection {
             REQUEST_MAX.toNanos(),
             Math.min(deadline.toNanos(), core.settings().retry().attemptTimeout().toNanos()) / 2);
     while (true) {
-      long left = timeout.toNanos() - (System.nanoTime() - began);
+      long left = Lock.nanosOf(timeout) - (System.nanoTime() - began);
       Optional<Contender> leader =
           leader(seen, Duration.ofNanos(Math.max(0, Math.min(left, most))));
       if (left <= 0 || leader.map(Contender::revision).orElse(0L) != seen) {

@@ -2,6 +2,7 @@ package io.raftkv.client;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -20,6 +21,9 @@ public final class Lease implements AutoCloseable {
 
   /** The part of the time to live by which the clocks of client and server may differ. */
   private static final int CLOCK_DRIFT = 1_000;
+
+  /** The longest time for which the holder of a lock waits to learn why it has lost the lock. */
+  private static final Duration CAUSE_TIMEOUT = Duration.ofSeconds(1);
 
   private static final long TIMEOUT_NANOS_LEAST = 250_000_000;
   private static final long PAUSE_NANOS_LEAST = 50_000_000;
@@ -203,10 +207,38 @@ public final class Lease implements AutoCloseable {
             null));
   }
 
+  /**
+   * Ends the lease of a lock whose key is gone. The revocation tells whether the lease was, too.
+   */
+  void lostItsLock() {
+    if (!end()) {
+      lose(expired(null)); // does nothing if the lease was closed
+      return;
+    }
+    var unused =
+        new AsyncLeases(core, CAUSE_TIMEOUT)
+            .revoke(id)
+            .whenComplete(
+                (revoked, failure) -> {
+                  if (revoked != null && revoked.isEmpty()) {
+                    gone();
+                  } else {
+                    lose(
+                        new RaftKvException(
+                            "lock_lost",
+                            Outcome.NOT_DONE,
+                            "the key of the lock was deleted, so another client may hold the lock",
+                            RaftKvException.Facts.NONE,
+                            null));
+                  }
+                });
+  }
+
   private void lose(RaftKvException why) {
     end();
     // The future is cancelled if the lease was closed.
     if (lost.complete(why) && !core.isClosed()) {
+      core.losses().add("the lease " + Long.toHexString(id), why);
       CallObservation.report(core.settings().observer(), observer -> observer.leaseLost(why));
     }
   }
@@ -237,10 +269,18 @@ public final class Lease implements AutoCloseable {
    */
   @Override
   public void close() {
+    boolean isInterrupted =
+        Thread.interrupted(); // an interrupted holder must release its lock, too
     try {
-      Blocking.of(closeAsync());
-    } catch (RaftKvException unanswered) {
+      closeAsync().get();
+    } catch (InterruptedException e) {
+      isInterrupted = true; // the revocation goes on without this thread
+    } catch (ExecutionException unanswered) {
       return; // the lease ends by itself
+    } finally {
+      if (isInterrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 

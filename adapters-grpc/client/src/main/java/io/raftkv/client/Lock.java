@@ -8,11 +8,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A lock that one client at a time can hold. Waiting clients get it in the order in which they
  * asked. Each acquisition has a lease of its own, so threads of one client exclude each other, too.
- * Thread-safe. Methods throw {@link RaftKvException} if a call fails.
+ * The lock is not reentrant: a holder that acquires it again waits for itself. Thread-safe. Methods
+ * throw {@link RaftKvException} if a call fails.
  *
  * <pre>{@code
  * try (HeldLock lock = client.lock("jobs/nightly").acquire()) {
@@ -83,10 +85,11 @@ public final class Lock {
     boolean held = false;
     try {
       while (true) {
-        long left = timeout.toNanos() - (System.nanoTime() - began);
+        long left = nanosOf(timeout) - (System.nanoTime() - began);
         Optional<Contender> contender = request(lease, value, Math.max(0, left));
         if (contender.isPresent()) {
           held = true;
+          LockKeyWatch.start(core, lease, contender.get());
           return Optional.of(new HeldLock(lease, contender.get()));
         }
         if (left <= 0) {
@@ -152,6 +155,11 @@ public final class Lock {
                 GetQueueRequest.newBuilder().setName(name).build(),
                 response -> response.getContendersList().stream().map(Contender::of).toList()),
             deadline));
+  }
+
+  /** Returns the nanoseconds of a timeout of any size; none for a negative one. */
+  static long nanosOf(Duration timeout) {
+    return Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
   }
 
   ByteString name() {

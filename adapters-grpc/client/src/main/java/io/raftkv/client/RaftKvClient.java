@@ -1,5 +1,6 @@
 package io.raftkv.client;
 
+import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
@@ -78,6 +79,14 @@ public final class RaftKvClient implements BlockingKv, AutoCloseable {
    */
   public WatchCursor watch(WatchQuery query) {
     return WatchCursor.open(core, query);
+  }
+
+  /**
+   * Returns a sentence for each lease, lock and watch that has ended by a failure in the last ten
+   * minutes. The newest comes first, and there are ten at most. For health checks.
+   */
+  public List<String> recentLosses() {
+    return core.losses().recent();
   }
 
   /**

@@ -27,6 +27,7 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
   private static final Duration PROMOTION = Duration.ofSeconds(2);
 
   private final ClientCore core;
+  private final ChangeHeaders change;
   private final CallSpec<Q, R, T> spec;
   private final Duration deadline;
   private final long endsAt;
@@ -49,7 +50,9 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
   private boolean maybeDone;
   private boolean ended;
 
-  private RetriedCall(ClientCore core, CallSpec<Q, R, T> spec, Duration deadline) {
+  private RetriedCall(
+      ClientCore core, CallSpec<Q, R, T> spec, Duration deadline, ChangeHeaders change) {
+    this.change = change;
     this.core = core;
     this.spec = spec;
     this.deadline = deadline;
@@ -63,7 +66,13 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
 
   static <Q extends MessageLite, R, T extends @Nullable Object> CompletableFuture<T> start(
       ClientCore core, CallSpec<Q, R, T> spec, Duration deadline) {
-    RetriedCall<Q, R, T> call = new RetriedCall<>(core, spec, deadline);
+    return start(core, spec, deadline, ChangeHeaders.NONE);
+  }
+
+  /** Starts a write that belongs to a change. */
+  static <Q extends MessageLite, R, T extends @Nullable Object> CompletableFuture<T> start(
+      ClientCore core, CallSpec<Q, R, T> spec, Duration deadline, ChangeHeaders change) {
+    RetriedCall<Q, R, T> call = new RetriedCall<>(core, spec, deadline, change);
     if (core.register(call)) {
       call.begin();
     } else {
@@ -163,6 +172,7 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
             (headers, failure) -> {
               if (headers != null) {
                 cancelTimer();
+                change.addTo(headers);
                 send(begun, message, headers);
               } else {
                 abandon(RaftKvException.CREDENTIALS_FAILED, CredentialSource.failureText(failure));

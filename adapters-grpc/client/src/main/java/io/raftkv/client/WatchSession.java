@@ -367,6 +367,9 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
       opened.cancel(false);
       done.complete(null);
     } else {
+      if (!core.isClosed()) {
+        core.losses().add("a watch", failure);
+      }
       opened.completeExceptionally(failure);
       done.completeExceptionally(failure);
     }

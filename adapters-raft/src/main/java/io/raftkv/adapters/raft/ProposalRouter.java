@@ -310,6 +310,11 @@ final class ProposalRouter {
     return share.holdDuring(bytes, result);
   }
 
+  /** Returns the newest batch format that the members can apply, as far as this node knows. */
+  public int commonFormat() {
+    return Math.max(formatInUse.getAsInt(), identity.commonFormat(current.members().replicas()));
+  }
+
   /** Returns whether some member could not apply the batch, and would have to leave the cluster. */
   private boolean isTooNewForMembers(ByteBuffer encoded) {
     int format = codec.formatOf(encoded);

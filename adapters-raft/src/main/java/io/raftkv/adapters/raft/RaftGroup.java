@@ -572,6 +572,11 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   }
 
   @Override
+  public int commonFormat() {
+    return router.commonFormat();
+  }
+
+  @Override
   public int pipelineDepth() {
     return PIPELINE_DEPTH;
   }

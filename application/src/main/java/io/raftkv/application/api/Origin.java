@@ -1,6 +1,8 @@
 package io.raftkv.application.api;
 
 import io.raftkv.application.trace.RequestTrace;
+import io.raftkv.domain.command.ChangeLabel;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The origin of a request: the client's address and the request's ids. Thread-safe. The first call
@@ -29,6 +31,11 @@ public interface Origin {
 
   /** Returns the ids under which logs know the request. */
   RequestTrace trace();
+
+  /** Returns what the history is to say about the request's writes; null if nothing. */
+  default @Nullable ChangeLabel label() {
+    return null;
+  }
 
   /** Returns the id of the request in {@link #trace}. */
   default String requestId() {

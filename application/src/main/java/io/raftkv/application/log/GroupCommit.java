@@ -83,7 +83,15 @@ public final class GroupCommit {
       int bytes,
       long sinceNanos,
       Executor loop,
-      CompletableFuture<WriteReply> reply) {}
+      CompletableFuture<WriteReply> reply) {
+    boolean hasLabels() {
+      return command.withoutLabels().format() < command.format();
+    }
+
+    Pending withoutLabels() {
+      return new Pending(command.withoutLabels(), trace, bytes, sinceNanos, loop, reply);
+    }
+  }
 
   // Not a record, because two batches with the same contents are not equal.
   private static final class InFlight {
@@ -97,6 +105,11 @@ public final class GroupCommit {
   /** Returns the time after which a caller gets a reply in any case. */
   public Duration deadline() {
     return options.deadline();
+  }
+
+  /** Works as {@link ReplicatedLog#commonFormat}. */
+  public int commonFormat() {
+    return log.commonFormat();
   }
 
   /** Proposes a command that does not come from a client. */
@@ -248,10 +261,13 @@ public final class GroupCommit {
       lock.unlock();
     }
     List<Pending> pending = batch.pending;
-    if (appended instanceof AppendReply.Refused(Refusal why)
-        && (why == Refusal.UPGRADING || why == Refusal.TOO_LARGE)
-        && pending.size() > 1) {
+    boolean isUnfit =
+        appended instanceof AppendReply.Refused(Refusal why)
+            && (why == Refusal.UPGRADING || why == Refusal.TOO_LARGE);
+    if (isUnfit && pending.size() > 1) {
       pending.forEach(this::sendAlone); // only some of the commands may be too new, or too large
+    } else if (isUnfit && pending.getFirst().hasLabels()) {
+      sendAlone(pending.getFirst().withoutLabels()); // no write fails because of its label
     } else if (appended == null) {
       pending.forEach(
           one ->

@@ -32,7 +32,8 @@ final class NamespacedWatches implements Watches {
             query.initial(),
             query.progressInterval(),
             query.resume(),
-            query.mayStartStale()),
+            query.mayStartStale(),
+            query.refusesFuture()),
         new Watcher() {
           @Override
           public boolean isReady() {

@@ -213,13 +213,7 @@ public final class Problems {
     return new Problem(
         Kind.COMPACTED,
         "compacted",
-        ended.resumeRevision() == 0
-            ? "the keys as they were at the start can no longer be read; begin the watch again"
-            : "the changes of revisions "
-                + ended.resumeRevision()
-                + " to "
-                + (ended.oldestRevision() - 1)
-                + " are gone; read the keys again, and watch from there",
+        WatchProblems.lossText(ended),
         Map.of(
             "resume_revision",
             Long.toString(ended.resumeRevision()),

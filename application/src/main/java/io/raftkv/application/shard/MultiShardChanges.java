@@ -1,11 +1,13 @@
 package io.raftkv.application.shard;
 
 import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.kv.ChangeSelection;
 import io.raftkv.application.api.kv.ChangesReply;
 import io.raftkv.application.api.kv.ChangesReply.Position;
 import io.raftkv.application.api.kv.ChangesReply.Row;
 import io.raftkv.application.api.kv.ChangesReply.Rows;
 import io.raftkv.application.api.kv.KvRequest;
+import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.application.shard.routing.RetryBudget;
 import io.raftkv.application.shard.routing.ShardLocator;
@@ -32,8 +34,17 @@ record MultiShardChanges(
 
   private CompletableFuture<ChangesReply> withShards(ChangesReply first) {
     CompletableFuture<ChangesReply> all = CompletableFuture.completedFuture(first);
+    ChangeSelection only = request.only();
+    if (first instanceof Rows
+        && only != null
+        && only.revisions().stream().anyMatch(this::isOfNoGroup)) {
+      return CompletableFuture.completedFuture(new ReadFailure.NotYet(0));
+    }
     if (first instanceof Rows) {
       for (Shard shard : groups.map().all()) {
+        if (only != null && only.within(shard.id()).isEmpty()) {
+          continue;
+        }
         all =
             all.thenCombine(
                 read(shard.id()),
@@ -42,6 +53,10 @@ record MultiShardChanges(
       }
     }
     return all;
+  }
+
+  private boolean isOfNoGroup(ChangeSelection.Revisions revisions) {
+    return revisions.group() != 0 && groups.map().find(revisions.group()) == null;
   }
 
   /** The group of a split that is new, or was cancelled early, may not exist. */
@@ -57,12 +72,13 @@ record MultiShardChanges(
         id == before.group()
             ? before
             : Position.after(id < before.group() ? before.millis() : before.millis() - 1);
+    ChangeSelection only = request.only();
     return ShardLocator.byId(id, groups)
-        .read(context, request.withBefore(own))
+        .read(context, request.withBefore(own).withOnly(only == null ? null : only.within(id)))
         .thenApply(
             result ->
-                result.reply() instanceof Rows(List<Row> rows, Position next)
-                    ? new Rows(rows, next == null ? null : next.inGroup(id))
+                result.reply() instanceof Rows(List<Row> rows, Position next, long dropped)
+                    ? new Rows(rows, next == null ? null : next.inGroup(id), dropped)
                         .map(row -> row.inGroup(id))
                     : result.reply());
   }
@@ -84,14 +100,15 @@ record MultiShardChanges(
             .filter(row -> end == null || row.position().compareTo(end) >= 0)
             .sorted(Comparator.comparing(Row::position).reversed())
             .toList();
+    long dropped = Math.max(left.droppedMillis(), right.droppedMillis());
     long keyBytes = 0;
     for (int count = 1; count < rows.size(); count++) {
       Row last = rows.get(count - 1);
       keyBytes += last.key().size();
       if (count >= request.limit() || keyBytes >= ChangesReply.KEY_BYTES_MAX) {
-        return new Rows(rows.subList(0, count), last.position());
+        return new Rows(rows.subList(0, count), last.position(), dropped);
       }
     }
-    return new Rows(rows, end);
+    return new Rows(rows, end, dropped);
   }
 }

@@ -64,8 +64,8 @@ public final class ShardServer {
           replica.listLeaseKeys(lease, within, keysAtMost).thenApply(ShardServer::bounded);
       case ShardRequest.EndCopy(var lease) ->
           replica.endCopy(lease).thenApply(ShardResponse.CopyEnded::new);
-      case ShardRequest.Propose(var command) ->
-          replica.submit(command).thenApply(ShardResponse.Written::new);
+      case ShardRequest.Propose proposal ->
+          replica.submit(proposal).thenApply(ShardResponse.Written::new);
       case ShardRequest.SyncAuthState(long revision) ->
           replica
               .syncAuthState(revision)

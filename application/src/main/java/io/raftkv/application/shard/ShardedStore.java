@@ -8,6 +8,7 @@ import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.Leases;
 import io.raftkv.application.api.kv.PageQuery;
 import io.raftkv.application.api.kv.PageReply;
+import io.raftkv.application.api.kv.RangeDeletionReply;
 import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.application.api.kv.RevisionReply;
 import io.raftkv.application.lease.LifetimeMapping;
@@ -19,6 +20,7 @@ import io.raftkv.application.shard.routing.ShardSpan;
 import io.raftkv.application.shard.rpc.RequestContext;
 import io.raftkv.application.shard.txn.TransactionCounts;
 import io.raftkv.application.store.WriteHold;
+import io.raftkv.domain.command.ChangeLabel;
 import io.raftkv.domain.command.ClockCorrection;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRanges;
@@ -37,12 +39,19 @@ final class ShardedStore implements KeyValueStore {
   private final LocalReplicas groups;
   private final Caller caller;
   private final RequestContext context;
+  private final TransactionCounts counts;
   private final WriteRouter router;
 
   ShardedStore(LocalReplicas groups, Caller caller, TransactionCounts counts) {
     this.groups = groups;
     this.caller = caller;
-    this.context = RequestContext.of(caller);
+    this.counts = counts;
+    RequestContext given = RequestContext.of(caller);
+    // The first group has all nodes. A shard alone might take a label that other shards refuse.
+    this.context =
+        given.label() == null
+            ? given
+            : given.withLabel(groups.first().store().labels().accepted(given.label()));
     this.router = new WriteRouter(groups, context, counts);
   }
 
@@ -76,7 +85,7 @@ final class ShardedStore implements KeyValueStore {
           request.futureOf(history, readKey(history.key(), history, PastRouter::history));
       case KvRequest.Scan scan -> request.futureOf(scan, readPage(scan));
       case KvRequest.DeleteRange delete when delete.deletion().atOnceKeys() == 0 ->
-          request.futureOf(delete, new MultiShardDelete(router, delete).run());
+          request.futureOf(delete, deleteInParts(delete));
       case KvRequest.ListChanges list ->
           request.futureOf(list, new MultiShardChanges(groups, context, list).run());
       case KvRequest.ReadRevision read -> request.futureOf(read, readRevision(read));
@@ -90,6 +99,12 @@ final class ShardedStore implements KeyValueStore {
           request.futureOf(bump, new ShardedCompaction(groups, caller).run(bump));
       case KvRequest.Write<R> write -> router.run(write);
     };
+  }
+
+  private CompletableFuture<RangeDeletionReply> deleteInParts(KvRequest.DeleteRange delete) {
+    ChangeLabel label = groups.first().store().labels().forSteps(context.label());
+    return new MultiShardDelete(new WriteRouter(groups, context.withLabel(label), counts), delete)
+        .run();
   }
 
   private static boolean hasDeadline(KvRequest.Write<?> write) {

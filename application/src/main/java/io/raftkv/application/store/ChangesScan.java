@@ -1,10 +1,12 @@
 package io.raftkv.application.store;
 
+import io.raftkv.application.api.kv.ChangeSelection;
 import io.raftkv.application.api.kv.ChangesReply;
 import io.raftkv.application.api.kv.ChangesReply.Position;
 import io.raftkv.application.api.kv.ChangesReply.Row;
 import io.raftkv.application.api.kv.ChangesReply.Rows;
 import io.raftkv.application.api.kv.KvRequest;
+import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.domain.history.DamagedHistoryException;
 import io.raftkv.domain.history.HistoryRecord;
 import io.raftkv.domain.history.PastKeys;
@@ -51,6 +53,14 @@ final class ChangesScan {
                 ? past.revisionAt(before.millis())
                 : before.revision() - 1);
     long after = reads.floor(past, List.of());
+    ChangeSelection only = request.only();
+    if (only != null && only.lastRevision() > published) {
+      return new ReadFailure.NotYet(published);
+    }
+    if (only != null && only.ids().isEmpty()) {
+      upTo = Math.min(upTo, only.lastRevision());
+      after = Math.max(after, only.firstRevision() - 1);
+    }
     try {
       if (upTo > after) {
         past.reader().visitBack(request.ranges(), after, upTo, this::visit);
@@ -66,13 +76,32 @@ final class ChangesScan {
       hasMore = true; // the next page reports the damage
     }
     long floor = reads.floor(past, List.of());
+    if (only != null && only.firstRevision() <= floor) {
+      return new ReadFailure.Compacted(floor);
+    }
     rows.removeIf(row -> row.position().revision() <= floor); // these may be counted in part
-    return new Rows(rows, hasMore ? counted : null);
+    return new Rows(rows, hasMore ? counted : null, millisOf(floor, past));
+  }
+
+  private static long millisOf(long floor, PastKeys past) {
+    try {
+      return floor == 0 ? 0 : past.reader().before(mark -> mark.revision() > floor).millis();
+    } catch (DamagedHistoryException _) {
+      return 0; // a page that needs this block reports the damage
+    }
+  }
+
+  private boolean isBeforeAll(Changes changes) {
+    ChangeSelection only = request.only();
+    return changes.atMillis() < request.sinceMillis()
+        || (only != null
+            && changes.atMillis() < only.earliestMillis()
+            && changes.revision() < only.firstRevision());
   }
 
   private boolean visit(HistoryRecord piece) {
     Changes changes = piece.changes();
-    if (changes.atMillis() < request.sinceMillis()) {
+    if (isBeforeAll(changes)) {
       return false;
     }
     if (counting != null && counting.position().revision() != changes.revision()) {
@@ -103,7 +132,17 @@ final class ChangesScan {
       case EXPIRE -> expired++;
     }
     Position position = new Position(changes.atMillis(), 0, changes.revision());
-    counting = new Row(position, written, deleted, expired, change.key(), changes.author(), null);
+    counting =
+        new Row(
+            position,
+            written,
+            deleted,
+            expired,
+            change.key(),
+            changes.author(),
+            null,
+            null,
+            changes.label());
   }
 
   private void endRow() {
@@ -113,9 +152,12 @@ final class ChangesScan {
     }
     counting = null;
     counted = row.position();
-    if (row.isBulkDelete() || row.written() + row.deleted() + row.expired() >= request.keysMin()) {
+    ChangeSelection only = request.only();
+    boolean mayBeLarge =
+        row.isBulkDelete() || row.change() != null || row.keys() >= request.keysMin();
+    if (mayBeLarge && (only == null || only.contains(0, row.position().revision(), row.label()))) {
       rows.add(row);
-      keyBytes += row.key().size();
+      keyBytes += row.key().size() + (row.label() == null ? 0 : row.label().approximateBytes());
     }
   }
 }

@@ -39,6 +39,7 @@ import io.raftkv.domain.access.AuthContext;
 import io.raftkv.domain.access.Principal;
 import io.raftkv.domain.access.Resolution;
 import io.raftkv.domain.access.Role;
+import io.raftkv.domain.command.ChangeLabel;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Fence;
 import io.raftkv.domain.command.Outcome;
@@ -87,6 +88,7 @@ public final class ReplicatedStore implements KeyValueStore {
   private final ReplicatedStore base; // this store, or the one that this store is a view of
   private final @Nullable AuthContext authContext;
   private final @Nullable RequestTrace trace;
+  private final @Nullable ChangeLabel label;
   private final long nextEpoch; // as in Fence
 
   private volatile boolean open;
@@ -131,6 +133,7 @@ public final class ReplicatedStore implements KeyValueStore {
     this.base = this;
     this.authContext = null;
     this.trace = null;
+    this.label = null;
     this.nextEpoch = Fence.ANY_EPOCH;
   }
 
@@ -138,6 +141,7 @@ public final class ReplicatedStore implements KeyValueStore {
       ReplicatedStore base,
       @Nullable AuthContext authContext,
       @Nullable RequestTrace trace,
+      @Nullable ChangeLabel label,
       long nextEpoch) {
     this.groupCommit = base.groupCommit;
     this.readGate = base.readGate;
@@ -153,6 +157,7 @@ public final class ReplicatedStore implements KeyValueStore {
     this.base = base;
     this.authContext = authContext;
     this.trace = trace;
+    this.label = label;
     this.nextEpoch = nextEpoch;
   }
 
@@ -231,14 +236,19 @@ public final class ReplicatedStore implements KeyValueStore {
 
   /** Works as {@link #forCaller}. */
   public ReplicatedStore forSender(RequestContext sender) {
-    return sender.authContext() == null && !sender.trace().isFromClient()
+    return sender.authContext() == null && !sender.trace().isFromClient() && sender.label() == null
         ? base
-        : new ReplicatedStore(base, sender.authContext(), sender.trace(), Fence.ANY_EPOCH);
+        : forSender(sender, Fence.ANY_EPOCH);
   }
 
   /** Works as {@link #forCaller}, for a sender that has chosen this group by a shard map. */
   public ReplicatedStore forSender(RequestContext sender, long nextEpoch) {
-    return new ReplicatedStore(base, sender.authContext(), sender.trace(), nextEpoch);
+    ChangeLabel given = sender.label() == null ? null : labels().accepted(sender.label());
+    return new ReplicatedStore(base, sender.authContext(), sender.trace(), given, nextEpoch);
+  }
+
+  public Labels labels() {
+    return new Labels(groupCommit, environment);
   }
 
   /** Returns whether the disk has no room for more values. */
@@ -319,7 +329,11 @@ public final class ReplicatedStore implements KeyValueStore {
       return CompletableFuture.completedFuture(
           new WriteReply.Applied(new Outcome.TooManyClients()));
     }
-    return groupCommit.submit(sent, trace);
+    return groupCommit.submit(
+        label != null && command instanceof Command.KeyCommand
+            ? new Command.Labeled(label, null, sent)
+            : sent,
+        trace);
   }
 
   CompletableFuture<ReadBarrier.Reached> whenReadable(ReadConsistency consistency) {
@@ -455,8 +469,12 @@ public final class ReplicatedStore implements KeyValueStore {
 
   private CompletableFuture<RangeDeletionReply> deleteInSteps(
       RangeDeletion deletion, @Nullable RequestId id) {
+    ReplicatedStore writer =
+        deletion.atOnceKeys() > 0
+            ? this
+            : new ReplicatedStore(base, authContext, trace, labels().forSteps(label), nextEpoch);
     return new ChunkedDelete(
-            deletion, command -> submitStep(command, id, deletion.partOf()), this::readPage)
+            deletion, command -> writer.submitStep(command, id, deletion.partOf()), this::readPage)
         .begin()
         .thenApply(counts::counted);
   }

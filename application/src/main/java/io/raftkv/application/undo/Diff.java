@@ -146,7 +146,12 @@ public final class Diff {
     return old.modRevision() != now.modRevision() && !hasSameContent(old, now);
   }
 
-  static boolean hasSameContent(VersionedValue one, VersionedValue other) {
+  /** Revisions do not count: they differ between shards, and after an earlier undo. */
+  static boolean areAlike(@Nullable VersionedValue one, @Nullable VersionedValue other) {
+    return one == null || other == null ? one == null && other == null : hasSameContent(one, other);
+  }
+
+  private static boolean hasSameContent(VersionedValue one, VersionedValue other) {
     return one.lease() == other.lease()
         && one.deadlineMillis() == other.deadlineMillis()
         && one.value().equals(other.value());

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +35,7 @@ public final class Revert {
   private final KeyValueStore store;
   private final Executor worker;
   private final Map<Key, Obstacle> skipped = new ConcurrentSkipListMap<>();
-  private final Queue<ChangeId> written = new ConcurrentLinkedQueue<>();
+  private final Queue<RevisionId> written = new ConcurrentLinkedQueue<>();
   private volatile @Nullable WriteReply failure;
 
   /**
@@ -45,7 +46,7 @@ public final class Revert {
    * @param written the revisions that the writes have made
    */
   public record Result(
-      Map<Key, Obstacle> skipped, @Nullable WriteReply failure, List<ChangeId> written) {}
+      Map<Key, Obstacle> skipped, @Nullable WriteReply failure, List<RevisionId> written) {}
 
   /** Creates a revert. The worker may have to wait for values on disk. */
   public Revert(KeyValueStore store, Executor worker) {
@@ -56,8 +57,8 @@ public final class Revert {
   /**
    * Applies changes of distinct keys. Call this method once.
    *
-   * @param groupOf returns the group of a key. Each group gets its own batch, because a transaction
-   *     over shards would record no author
+   * @param groupOf returns the group of a key. Each group gets its own batch, which costs less than
+   *     a transaction over shards
    */
   public CompletableFuture<Result> run(List<Command.Change> changes, ToLongFunction<Key> groupOf) {
     Map<Long, List<Command.Change>> batches = new TreeMap<>();
@@ -73,6 +74,46 @@ public final class Revert {
     return writeAll(batches.values(), groupOf, true)
         .thenCompose(_ -> recheckAll(changes))
         .thenApply(_ -> new Result(skipped, failure, List.copyOf(written)));
+  }
+
+  /**
+   * Applies all changes of distinct keys in one transaction, or none. If the result skips a key,
+   * nothing was written. Call this method once.
+   */
+  public CompletableFuture<Result> runAtomically(List<Command.Change> changes) {
+    return store
+        .batch(changes, null)
+        .thenComposeAsync(
+            reply -> {
+              if (obstacle(reply) == Obstacle.CHANGED) {
+                return findConflicts(changes, reply);
+              }
+              failure = reply instanceof WriteReply.Applied(Outcome.BatchApplied _) ? null : reply;
+              return CompletableFuture.completedFuture(null);
+            },
+            worker)
+        .thenApply(_ -> new Result(skipped, failure, List.of()));
+  }
+
+  /** Notes the keys that have changed, unless an earlier attempt has applied all the changes. */
+  private CompletableFuture<Void> findConflicts(List<Command.Change> changes, WriteReply refusal) {
+    AtomicBoolean isApplied = new AtomicBoolean(true);
+    return readEach(
+            changes,
+            (change, reply) -> {
+              isApplied.compareAndSet(true, isInEffect(change, reply));
+              if (breaks(change.precondition(), reply)) {
+                skipped.put(change.key(), Obstacle.CHANGED);
+              }
+            })
+        .thenRun(
+            () -> {
+              if (isApplied.get()) {
+                skipped.clear();
+              } else if (skipped.isEmpty() && failure == null) {
+                failure = refusal; // the key has come and gone
+              }
+            });
   }
 
   private CompletableFuture<Void> writeAll(
@@ -113,7 +154,7 @@ public final class Revert {
                 skipped.put(batch.getFirst().key(), obstacle);
               } else if (reply instanceof WriteReply.Applied(Outcome.BatchApplied done)) {
                 long group = groupOf.applyAsLong(batch.getFirst().key());
-                written.add(new ChangeId(group, done.revision()));
+                written.add(new RevisionId(group, done.revision()));
               } else {
                 failure = reply;
               }

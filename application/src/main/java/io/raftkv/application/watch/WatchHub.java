@@ -163,19 +163,34 @@ public final class WatchHub implements PermittedWatches {
                   (reached, error) -> {
                     // Clients may write before the thread of the watches has time for this one.
                     subscription.openedAt(stateMachine.view().revision());
-                    begin(subscription, error == null ? reached.refusal() : Refusal.NO_LEADER);
+                    Refusal refusal = error == null ? reached.refusal() : Refusal.NO_LEADER;
+                    if (refusal == null && startsTooLate(query)) {
+                      var lost = new WatchSignal.Compacted(query.startRevision(), nextRevision());
+                      execute(() -> loop.end(subscription, lost));
+                    } else {
+                      begin(subscription, refusal);
+                    }
                   });
     }
     return new Handle(subscription);
   }
 
+  private boolean startsTooLate(WatchQuery query) {
+    return query.refusesFuture() && query.startRevision() > nextRevision();
+  }
+
+  private long nextRevision() {
+    return stateMachine.view().revision() + 1;
+  }
+
   /**
-   * Waits for the state at which a watch begins. A watch from a given revision needs no barrier.
+   * Waits for the state at which a watch begins. A watch from a known revision needs no barrier.
    * Any other watch must report everything later than this call, and nothing earlier.
    */
   private CompletableFuture<ReadBarrier.Reached> whenStartable(WatchQuery query) {
     if (query.startRevision() > 0) {
-      return gate.whenReadable(ReadConsistency.STALE);
+      return gate.whenReadable(
+          startsTooLate(query) ? ReadConsistency.LINEARIZABLE : ReadConsistency.STALE);
     }
     CompletableFuture<ReadBarrier.Reached> current =
         gate.whenReadable(ReadConsistency.LINEARIZABLE);

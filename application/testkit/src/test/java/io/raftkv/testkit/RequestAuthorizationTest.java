@@ -14,9 +14,9 @@ import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.api.kv.RevisionReply;
 import io.raftkv.application.api.kv.SizesReply;
 import io.raftkv.application.api.kv.Transaction;
-import io.raftkv.application.undo.ChangeId;
 import io.raftkv.application.undo.Obstacle;
 import io.raftkv.application.undo.Revert;
+import io.raftkv.application.undo.RevisionId;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.Scope;
@@ -209,7 +209,7 @@ final class RequestAuthorizationTest {
         new Command.Put(Key.of("own/k"), Value.of("v"), Command.NO_DEADLINE, Precondition.NONE);
 
     assertEquals(
-        new Revert.Result(Map.of(KEY, Obstacle.FORBIDDEN), null, List.of(new ChangeId(0, 1))),
+        new Revert.Result(Map.of(KEY, Obstacle.FORBIDDEN), null, List.of(new RevisionId(0, 1))),
         new Revert(writer, Runnable::run).run(List.of(PUT, own), _ -> 0).join());
     assertEquals(List.of("PUT writer"), authors(reader, own.key()));
   }

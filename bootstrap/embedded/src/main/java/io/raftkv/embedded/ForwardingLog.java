@@ -39,6 +39,11 @@ public class ForwardingLog implements ReplicatedLog {
   }
 
   @Override
+  public int commonFormat() {
+    return delegate.commonFormat();
+  }
+
+  @Override
   public int pipelineDepth() {
     return delegate.pipelineDepth();
   }

@@ -178,12 +178,17 @@ public final class ChangeMerge {
   private ChangeRecord whole(ChangeRecord record) {
     if (record.ordering() instanceof ChangeEvent.Committed(UUID id, List<Long> secondaries)) {
       List<KeyWrite> keys = new ArrayList<>(record.keys());
+      ChangeRecord whole = record;
       for (long group : secondaries) {
-        keys.addAll(Objects.requireNonNull(parts.get(new ChangePosition.Part(group, id))).keys());
+        ChangeRecord part = Objects.requireNonNull(parts.get(new ChangePosition.Part(group, id)));
+        keys.addAll(part.keys());
+        whole = part.label() == null ? whole : whole.writtenAs(part);
       }
-      return record.withKeys(keys);
+      return whole.withKeys(keys);
     }
-    return record.ordering() instanceof ChangeEvent.Resolved ? record.withKeys(List.of()) : record;
+    return record.ordering() instanceof ChangeEvent.Resolved
+        ? record.withKeys(List.of()).withoutLabel()
+        : record;
   }
 
   /**

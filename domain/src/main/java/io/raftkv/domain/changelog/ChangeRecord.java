@@ -1,6 +1,7 @@
 package io.raftkv.domain.changelog;
 
 import io.raftkv.domain.BatchFormat;
+import io.raftkv.domain.command.ChangeLabel;
 import io.raftkv.domain.key.StoredValue;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param author the id of the user who sent the command; null if it had no sender, or changed no
  *     key
  * @param keys at most one change for each key
+ * @param label null if the writer gave none, and in a piece
  */
 public record ChangeRecord(
     long group,
@@ -26,10 +28,34 @@ public record ChangeRecord(
     long atMillis,
     @Nullable UUID author,
     List<KeyWrite> keys,
-    List<ChangeEvent> events) {
+    List<ChangeEvent> events,
+    @Nullable ChangeLabel label) {
   public ChangeRecord {
     keys = List.copyOf(keys);
     events = List.copyOf(events);
+  }
+
+  /** Creates a record without a label. */
+  public ChangeRecord(
+      long group,
+      ChangeCursor end,
+      long atMillis,
+      @Nullable UUID author,
+      List<KeyWrite> keys,
+      List<ChangeEvent> events) {
+    this(group, end, atMillis, author, keys, events, null);
+  }
+
+  /** Returns the same record for a reader that knows no labels. */
+  public ChangeRecord withoutLabel() {
+    return label == null ? this : new ChangeRecord(group, end, atMillis, author, keys, events);
+  }
+
+  /** Returns this record with the author and label of a part, unless it has keys of its own. */
+  ChangeRecord writtenAs(ChangeRecord part) {
+    return keys.isEmpty() && label == null
+        ? new ChangeRecord(group, end, atMillis, part.author, keys, events, part.label)
+        : this;
   }
 
   /** Returns whether this has only some keys of its group's next record. */
@@ -73,12 +99,12 @@ public record ChangeRecord(
 
   /** Returns the same record with the state hash at its end. Files do not store that hash. */
   public ChangeRecord withHash(long hash) {
-    return new ChangeRecord(group, end.withHash(hash), atMillis, author, keys, events);
+    return new ChangeRecord(group, end.withHash(hash), atMillis, author, keys, events, label);
   }
 
   /** Returns the same record with other keys. */
   public ChangeRecord withKeys(List<KeyWrite> other) {
-    return new ChangeRecord(group, end, atMillis, author, other, events);
+    return new ChangeRecord(group, end, atMillis, author, other, events, label);
   }
 
   /**
@@ -104,7 +130,7 @@ public record ChangeRecord(
 
   /** Returns the approximate size in memory and in a file, in bytes. */
   public long approximateBytes() {
-    long bytes = 128;
+    long bytes = 128L + (label == null ? 0 : label.approximateBytes());
     for (KeyWrite write : keys) {
       bytes += write.approximateBytes();
     }
@@ -125,6 +151,9 @@ public record ChangeRecord(
 
   /** Returns the oldest {@link BatchFormat} in which a standby can take the record. */
   public int format() {
+    if (label != null) {
+      return BatchFormat.TWELFTH;
+    }
     int format = isPiece() ? BatchFormat.NINTH : BatchFormat.SEVENTH;
     for (KeyWrite write : keys) {
       if (write.content() != null) {

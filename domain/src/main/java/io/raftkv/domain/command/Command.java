@@ -12,6 +12,7 @@ import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.standby.StandbyCommand;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -424,7 +425,9 @@ public sealed interface Command {
   record Authenticated(AuthContext authContext, Command command) implements Wrapper {
     /** Rejects commands that have no sender. */
     public Authenticated {
-      if (command instanceof Authenticated || command instanceof Internal) {
+      if (command instanceof Authenticated
+          || command instanceof Labeled
+          || command instanceof Internal) {
         throw new IllegalArgumentException("a command of this kind has no sender");
       }
     }
@@ -438,6 +441,44 @@ public sealed interface Command {
     public int format() {
       return command.format();
     }
+  }
+
+  /**
+   * A command together with what the history is to say about it. The label is no part of the state,
+   * and changes no outcome.
+   *
+   * @param author the author of an {@linkplain Internal internal} command that writes for a user;
+   *     otherwise null
+   * @param command any but another {@code Labeled}
+   */
+  record Labeled(ChangeLabel label, @Nullable UUID author, Command command) implements Wrapper {
+    /** Rejects a second label. */
+    public Labeled {
+      if (command instanceof Labeled) {
+        throw new IllegalArgumentException("a command has one label");
+      }
+    }
+
+    @Override
+    public int sizeBytes() {
+      return label.approximateBytes() + command.sizeBytes();
+    }
+
+    @Override
+    public int format() {
+      return Math.max(BatchFormat.TWELFTH, command.format());
+    }
+  }
+
+  /** Returns the same command for nodes that know no labels. */
+  default Command withoutLabels() {
+    return switch (this) {
+      case Labeled labeled -> labeled.command();
+      case StandbyOp(
+              StandbyCommand.Advance(long expected, var next, StandbyCommand.Replay replay)) ->
+          new StandbyOp(new StandbyCommand.Advance(expected, next, replay.withoutLabels()));
+      default -> this;
+    };
   }
 
   /** Changes the users, API keys or revoked tokens. */

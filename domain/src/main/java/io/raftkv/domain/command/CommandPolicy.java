@@ -31,7 +31,8 @@ public final class CommandPolicy {
       case Command.KeyCommand _, Command.Idempotent _ -> decideWrite(caller, command);
       case Command.ChangeAccess(var change) -> AccessPolicy.decide(caller, change, authState);
       // Clients send no internal commands, and a command is unwrapped before it is authorized.
-      case Command.Internal _, Command.Authenticated _ -> new Decision.Denied(Denial.ROLE);
+      case Command.Internal _, Command.Authenticated _, Command.Labeled _ ->
+          new Decision.Denied(Denial.ROLE);
       case Command.GrantLease _ -> AccessPolicy.decide(caller.rights(), Action.WRITE_KEYS);
       // A revocation deletes the keys, and the caller must be allowed to delete each of them.
       case Command.RevokeLease(long id) ->
@@ -69,6 +70,7 @@ public final class CommandPolicy {
   public static boolean needsSender(Command command) {
     return switch (command) {
       case Command.Internal _, Command.Authenticated _ -> false;
+      case Command.Labeled labeled -> needsSender(labeled.command());
       case Command.ChangeAccess(var change) ->
           !(change instanceof AccessChange.CreateFirstAdmin
               || change instanceof AccessChange.ResetAdmin

@@ -1,5 +1,6 @@
 package io.raftkv.domain.history;
 
+import io.raftkv.domain.command.ChangeLabel;
 import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.mvcc.KeyChange;
@@ -60,7 +61,8 @@ final class BlockBuilder {
     HistoryRecord piece =
         record.slice(to.position(), to.position() + Math.max(1, taken.size())).with(taken);
     records.add(piece);
-    bytesLeft -= piece.eventBytes();
+    ChangeLabel label = piece.changes().label();
+    bytesLeft -= piece.eventBytes() + (label == null ? 0 : label.approximateBytes());
     leastPrepared = Math.min(leastPrepared, piece.prepared());
     to = piece.to();
   }
@@ -108,7 +110,12 @@ final class BlockBuilder {
     attachments.removeIf(
         one -> one.value() instanceof StoredValue stored && stored.location() instanceof LazyValue);
     return new HistoryBlock(
-        from, to, leastPrepared, store.codec().encodeRecords(records), attachments);
+        from,
+        to,
+        leastPrepared,
+        store.codec().encodeRecords(records),
+        attachments,
+        records.stream().anyMatch(HistoryRecord::hasLabel));
   }
 
   /** Returns the index of the block. */

@@ -10,9 +10,15 @@ import org.jspecify.annotations.Nullable;
  * The encoded records between two places.
  *
  * @param leastPrepared the least {@link HistoryRecord#prepared} of the records
+ * @param hasLabels whether a record has a label, which earlier versions cannot read
  */
 record HistoryBlock(
-    Mark from, Mark to, long leastPrepared, Value value, List<HistoryPart.Attachment> attachments) {
+    Mark from,
+    Mark to,
+    long leastPrepared,
+    Value value,
+    List<HistoryPart.Attachment> attachments,
+    boolean hasLabels) {
   private static final int OVERHEAD_BYTES = 100;
   private static final int ATTACHMENT_BYTES = 20;
 
@@ -21,7 +27,7 @@ record HistoryBlock(
   }
 
   HistoryBlock with(Value other) {
-    return new HistoryBlock(from, to, leastPrepared, other, attachments);
+    return new HistoryBlock(from, to, leastPrepared, other, attachments, hasLabels);
   }
 
   /** Returns what the block counts as in the {@link Retention}. */

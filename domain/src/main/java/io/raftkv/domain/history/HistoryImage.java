@@ -31,6 +31,12 @@ public final class HistoryImage {
     return blocks.isEmpty() && index.pending().isEmpty();
   }
 
+  /** Returns whether a record has a label, which earlier versions cannot read. */
+  public boolean hasLabels() {
+    return blocks.stream().anyMatch(HistoryBlock::hasLabels)
+        || index.pending().stream().anyMatch(HistoryRecord::hasLabel);
+  }
+
   /** Works as {@link ChangeHistory#floor}. */
   public long floor() {
     return beginning.floor();
@@ -76,7 +82,8 @@ public final class HistoryImage {
 
   private static void visit(HistoryBlock block, Consumer<HistoryPart> visitor) {
     block.attachments().forEach(visitor);
-    visitor.accept(new HistoryPart.Block(block.to(), block.leastPrepared(), block.value()));
+    visitor.accept(
+        new HistoryPart.Block(block.to(), block.leastPrepared(), block.value(), block.hasLabels()));
   }
 
   private static void visit(IndexSegment segment, Consumer<HistoryPart> visitor) {

@@ -1,6 +1,7 @@
 package io.raftkv.domain.mvcc;
 
 import io.raftkv.domain.DomainOnly;
+import io.raftkv.domain.command.ChangeLabel;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param atMillis the replicated time, in milliseconds since the epoch
  * @param changes one change for each changed key, in the order of the command
  * @param author the id of the user who sent the command; null if it had no sender
+ * @param label null if the writer gave none
  */
 public record Changes(
     long revision,
@@ -21,7 +23,8 @@ public record Changes(
     long term,
     long atMillis,
     List<KeyChange> changes,
-    @Nullable UUID author) {
+    @Nullable UUID author,
+    @Nullable ChangeLabel label) {
   /** The index of a revision that a tool has converted. Its time differs between the nodes. */
   public static final long NO_ENTRY = 0;
 
@@ -34,9 +37,20 @@ public record Changes(
     changes = changes instanceof JoinedChanges ? changes : List.copyOf(changes);
   }
 
+  /** Creates changes without a label. */
+  public Changes(
+      long revision,
+      long index,
+      long term,
+      long atMillis,
+      List<KeyChange> changes,
+      @Nullable UUID author) {
+    this(revision, index, term, atMillis, changes, author, null);
+  }
+
   /** Creates changes without an author. */
   public Changes(long revision, long index, long term, long atMillis, List<KeyChange> changes) {
-    this(revision, index, term, atMillis, changes, null);
+    this(revision, index, term, atMillis, changes, null, null);
   }
 
   /**
@@ -46,11 +60,13 @@ public record Changes(
   @DomainOnly
   public long approximateBytes() {
     long bytes = author == null ? OVERHEAD_BYTES : OVERHEAD_BYTES + AUTHOR_BYTES;
-    return bytes + JoinedChanges.approximateBytes(changes);
+    return bytes
+        + (label == null ? 0 : label.approximateBytes())
+        + JoinedChanges.approximateBytes(changes);
   }
 
   /** Returns the same revision with other changes. */
   public Changes with(List<KeyChange> others) {
-    return new Changes(revision, index, term, atMillis, others, author);
+    return new Changes(revision, index, term, atMillis, others, author, label);
   }
 }

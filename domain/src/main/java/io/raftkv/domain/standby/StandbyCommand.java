@@ -86,6 +86,10 @@ public sealed interface StandbyCommand {
     public Replay {
       records = List.copyOf(records);
     }
+
+    public Replay withoutLabels() {
+      return new Replay(records.stream().map(ChangeRecord::withoutLabel).toList(), renumbers);
+    }
   }
 
   /** Returns the number of keys or records that the command writes; at least 1. */

@@ -276,7 +276,13 @@ public final class GroupChangeLog {
             changes.index(),
             hasEvents ? last.to().ordinal() : 0);
     return new ChangeRecord(
-        group, to, changes.atMillis(), keys.isEmpty() ? null : changes.author(), keys, shown);
+        group,
+        to,
+        changes.atMillis(),
+        keys.isEmpty() ? null : changes.author(),
+        keys,
+        shown,
+        changes.label());
   }
 
   private static ChangeRecord piece(

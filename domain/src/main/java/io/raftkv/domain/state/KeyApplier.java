@@ -3,6 +3,7 @@ package io.raftkv.domain.state;
 import io.raftkv.domain.access.Authors;
 import io.raftkv.domain.changelog.ChangeEvent;
 import io.raftkv.domain.changelog.KeyWrite;
+import io.raftkv.domain.command.ChangeLabel;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Comparison;
 import io.raftkv.domain.command.LogEntry;
@@ -68,6 +69,7 @@ final class KeyApplier {
   private final ValueStore values;
   private Map<Key, KeyChange> changed = new LinkedHashMap<>(); // by the current command
   private @Nullable UUID author; // of the current command
+  private @Nullable ChangeLabel label; // of the current command
   private final List<BulkChanges> removedInBulk = new ArrayList<>(); // by the current command
   private int sliceKeys = Integer.MAX_VALUE;
   private long writtenKeys; // since the last cleanup
@@ -170,14 +172,22 @@ final class KeyApplier {
 
   /** Notes who has sent the command that is applied next. */
   void beginCommand(Command command) {
-    author =
-        command instanceof Command.Authenticated sent
-            ? Authors.of(sent.authContext().actor())
-            : null;
+    if (command instanceof Command.Labeled(ChangeLabel given, UUID writtenFor, Command inner)) {
+      beginCommand(writtenFor == null ? authorOf(inner) : writtenFor, given);
+    } else {
+      beginCommand(authorOf(command), null);
+    }
   }
 
-  void beginCommand(@Nullable UUID sender) {
+  private static @Nullable UUID authorOf(Command command) {
+    return command instanceof Command.Authenticated sent
+        ? Authors.of(sent.authContext().actor())
+        : null;
+  }
+
+  void beginCommand(@Nullable UUID sender, @Nullable ChangeLabel given) {
     author = sender;
+    label = given;
   }
 
   /** Ends a command by adding its effects to the history. */
@@ -190,7 +200,8 @@ final class KeyApplier {
             entry.term(),
             atMillis,
             removedInBulk.isEmpty() ? changes : withBulkChanges(changes),
-            author));
+            author,
+            changes.isEmpty() && removedInBulk.isEmpty() ? null : label));
     if (changes.size() > HistoryRecord.PIECE_CHANGES) {
       changed = new LinkedHashMap<>(); // clearing its large table would slow each later command
     }

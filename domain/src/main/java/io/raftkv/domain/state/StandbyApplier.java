@@ -147,7 +147,7 @@ record StandbyApplier(
 
   /** Applies a record at its own revision, or at the next one if that is taken. */
   private void replay(ChangeRecord record, boolean renumbers) {
-    keys.beginCommand(record.author());
+    keys.beginCommand(record.author(), record.label());
     if (record.keys().isEmpty()) {
       keys.reach(record.end().revision());
     } else {

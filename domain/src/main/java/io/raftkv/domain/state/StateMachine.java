@@ -527,6 +527,7 @@ public final class StateMachine {
       case Command.SetDeadline set -> keys.setDeadline(set);
       case Command.Idempotent idempotent -> idempotent(idempotent, null);
       case Command.Authenticated authenticated -> applyAuthenticated(authenticated);
+      case Command.Labeled labeled -> apply(labeled.command());
       case Command.ChangeAccess(AccessChange change) -> changeAccess(change, false);
       case Command.Expire expire -> keys.expire(expire);
       case Command.SetStoreId(long id) -> {

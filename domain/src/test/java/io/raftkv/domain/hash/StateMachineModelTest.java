@@ -205,6 +205,7 @@ final class StateMachineModelTest {
       case Command.SetDeadline _,
           Command.Idempotent _,
           Command.Authenticated _,
+          Command.Labeled _,
           Command.ChangeAccess _,
           Command.Internal _,
           Command.LeaseCommand _,

@@ -42,7 +42,12 @@ public final class AuthInterceptor implements ServerInterceptor {
     if (MethodRules.isPublic(call.getMethodDescriptor().getServiceName())) {
       return next.startCall(call, headers);
     }
-    CallOrigin origin = CallOrigin.of(call, headers, MetricsInterceptor.TRACE.get());
+    CallOrigin origin;
+    try {
+      origin = CallOrigin.of(call, headers, MetricsInterceptor.TRACE.get()).withLabelOf(headers);
+    } catch (IllegalArgumentException e) {
+      return refuse(call, Problems.invalid("invalid_request", String.valueOf(e.getMessage())));
+    }
     String method = call.getMethodDescriptor().getFullMethodName();
     if (MethodRules.TABLE.isOpen(method)) {
       Problem excess = admissionControl.countLogin(origin);

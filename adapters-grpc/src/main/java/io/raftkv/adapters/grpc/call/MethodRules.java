@@ -66,6 +66,7 @@ public final class MethodRules {
         KVStoreGrpc.getDeleteMethod(),
         KVStoreGrpc.getCompareAndSwapMethod(),
         KVStoreGrpc.getSetTTLMethod(),
+        KVGrpc.getBeginChangeMethod(),
         KVGrpc.getPutMethod(),
         KVGrpc.getDeleteMethod(),
         KVGrpc.getDeleteRangeMethod(),

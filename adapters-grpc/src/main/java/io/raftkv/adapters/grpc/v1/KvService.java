@@ -8,6 +8,7 @@ import io.raftkv.adapters.grpc.call.UnaryResponder;
 import io.raftkv.adapters.grpc.call.WatchStream;
 import io.raftkv.adapters.grpc.server.GrpcOptions;
 import io.raftkv.application.admission.UseCases;
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.OrderedTransaction;
@@ -22,11 +23,14 @@ import io.raftkv.application.api.watch.WatchQuery;
 import io.raftkv.application.budget.ResponseSizes;
 import io.raftkv.application.budget.ResponseValues;
 import io.raftkv.application.problem.Problems;
+import io.raftkv.domain.command.ChangeId;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.mvcc.KeyEntry;
+import io.raftkv.protocol.v1.BeginChangeRequest;
+import io.raftkv.protocol.v1.BeginChangeResponse;
 import io.raftkv.protocol.v1.CompactRequest;
 import io.raftkv.protocol.v1.CompactResponse;
 import io.raftkv.protocol.v1.DeleteRangeRequest;
@@ -50,7 +54,9 @@ import io.raftkv.protocol.v1.TxnRequest;
 import io.raftkv.protocol.v1.TxnResponse;
 import io.raftkv.protocol.v1.WatchRequest;
 import io.raftkv.protocol.v1.WatchResponse;
+import java.time.Instant;
 import java.util.List;
+import java.util.UUID;
 
 /** The service {@code KV} of {@code raftkv.v1}. Thread-safe. */
 public final class KvService extends KVGrpc.KVImplBase {
@@ -299,6 +305,21 @@ public final class KvService extends KVGrpc.KVImplBase {
               query,
               client,
               new WatchResponses(watchMessages, request, query));
+        });
+  }
+
+  @Override
+  public void beginChange(BeginChangeRequest request, StreamObserver<BeginChangeResponse> client) {
+    UnaryResponder.handle(
+        client,
+        responder -> {
+          Instant now =
+              store()
+                  .deadlines()
+                  .now()
+                  .orElseThrow(() -> new CallException(Problems.of(Refusal.RECOVERING)));
+          ChangeId id = ChangeId.issue(now.toEpochMilli(), UUID.randomUUID());
+          responder.send(BeginChangeResponse.newBuilder().setId(id.toString()).build());
         });
   }
 

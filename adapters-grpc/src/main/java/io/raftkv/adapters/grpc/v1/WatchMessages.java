@@ -42,15 +42,16 @@ final class WatchMessages {
     }
     long progress = Integer.toUnsignedLong(request.getProgressIntervalMillis());
     return new WatchQuery(
-        messages.range(request.getRange()),
-        kinds(request.getTypesList()),
-        start,
-        0,
-        request.getInitial(),
-        progress == 0
-            ? WatchQuery.PROGRESS_INTERVAL
-            : Duration.ofMillis(Math.max(PROGRESS_MILLIS_LEAST, progress)),
-        request.getResumeToken().isEmpty() ? null : token(request));
+            messages.range(request.getRange()),
+            kinds(request.getTypesList()),
+            start,
+            0,
+            request.getInitial(),
+            progress == 0
+                ? WatchQuery.PROGRESS_INTERVAL
+                : Duration.ofMillis(Math.max(PROGRESS_MILLIS_LEAST, progress)),
+            request.getResumeToken().isEmpty() ? null : token(request))
+        .refusingFuture();
   }
 
   private ResumeToken token(WatchRequest request) {

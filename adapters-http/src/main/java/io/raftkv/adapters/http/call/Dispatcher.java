@@ -175,6 +175,7 @@ public final class Dispatcher implements HttpHandler {
           "method_not_allowed",
           "this path takes " + match.route().allow() + match.route().endingHint());
     }
+    call.origin().readLabel();
     auth.pass(
         call,
         entry.rule(),

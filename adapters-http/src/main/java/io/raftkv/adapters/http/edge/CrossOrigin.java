@@ -33,7 +33,7 @@ public final class CrossOrigin {
 
   private static final String REQUEST_HEADERS =
       "Authorization, Content-Type, Idempotency-Key, If-Match, If-None-Match, X-API-Key,"
-          + " X-Request-ID, traceparent, X-HTTP-Method-Override";
+          + " X-Request-ID, traceparent, X-HTTP-Method-Override, X-Raft-Change, X-Raft-Message";
   private static final String RESPONSE_HEADERS =
       "ETag, Retry-After, X-Raft-Leader, X-Raft-Lease, X-Raft-Revision, X-Raft-State,"
           + " X-Raft-Version, X-Request-ID, X-Raft-Stale, X-Raft-Lag-Ms";

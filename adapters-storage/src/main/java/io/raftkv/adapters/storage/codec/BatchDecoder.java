@@ -63,9 +63,15 @@ public final class BatchDecoder {
     }
     List<Command> commands = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      commands.add(command(in.get()));
+      byte tag = in.get();
+      commands.add(tag == BatchEncoder.LABELED ? labeled() : command(tag));
     }
     return new CommandBatch(proposedAt, commands);
+  }
+
+  private Command labeled() throws MalformedBatchException {
+    return new Command.Labeled(
+        LabelCodec.decode(in), in.get() == 0 ? null : AuthStateCodec.id(in), command(in.get()));
   }
 
   private Command command(byte tag) throws MalformedBatchException {

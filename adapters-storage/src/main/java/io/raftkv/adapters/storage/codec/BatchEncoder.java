@@ -40,6 +40,7 @@ public final class BatchEncoder {
   static final byte FENCED_IDEMPOTENT = 35;
   static final byte STANDBY_OP = 36;
   static final byte CHECKPOINT_LEASES = 37;
+  static final byte LABELED = 38;
   static final byte NONE = 0;
   static final byte EXISTS = 1;
   static final byte ABSENT = 2;
@@ -78,6 +79,8 @@ public final class BatchEncoder {
               size(id) + size(fence) + size(inner);
           case Command.Authenticated authenticated ->
               AccessCodec.size(authenticated.authContext()) + size(authenticated.command());
+          case Command.Labeled(var label, var author, Command inner) ->
+              LabelCodec.size(label) + (author == null ? 1 : 17) + size(inner);
           case Command.ChangeAccess access -> AccessCodec.size(access.change());
           case Command.Expire expire ->
               SequenceCodec.size(expire.expired(), expired -> KeyCodec.size(expired.key()) + 8);
@@ -149,6 +152,14 @@ public final class BatchEncoder {
       case Command.Authenticated authenticated -> {
         AccessCodec.encode(authenticated.authContext(), out.put(AUTHENTICATED));
         encode(authenticated.command(), out);
+      }
+      case Command.Labeled(var label, var author, Command inner) -> {
+        LabelCodec.encode(label, out.put(LABELED));
+        out.put((byte) (author == null ? 0 : 1));
+        if (author != null) {
+          AuthStateCodec.put(author, out);
+        }
+        encode(inner, out);
       }
       case Command.ChangeAccess access ->
           AccessCodec.encode(access.change(), out.put(CHANGE_ACCESS));

@@ -3,12 +3,14 @@ package io.raftkv.adapters.storage.codec;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.NewerFormatException;
 import io.raftkv.application.port.changelog.ChangeCodec;
+import io.raftkv.domain.BatchFormat;
 import io.raftkv.domain.changelog.ChangeBatch;
 import io.raftkv.domain.changelog.ChangeCursor;
 import io.raftkv.domain.changelog.ChangeEvent;
 import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.changelog.ChangeRecord;
 import io.raftkv.domain.changelog.KeyWrite;
+import io.raftkv.domain.command.ChangeLabel;
 import io.raftkv.domain.shard.RangeTransfer;
 import io.raftkv.domain.shard.TransferredKey;
 import java.nio.BufferUnderflowException;
@@ -35,6 +37,12 @@ public final class ChangeLogCodec implements ChangeCodec {
 
   /** The format of packed batches that have a lease with a negative id. */
   private static final byte NEGATIVE_LEASES_FORMAT = 4;
+
+  /** The format of packed batches that have a label. */
+  private static final byte LABELS_FORMAT = 5;
+
+  /** The tag of a label in a record that is not packed, before that of the author. */
+  private static final byte LABEL = 3;
 
   private static final int CURSOR_BYTES = 28;
   private static final byte LEASE_GRANTED = 1;
@@ -69,13 +77,16 @@ public final class ChangeLogCodec implements ChangeCodec {
 
   /** Returns a buffer with the beginning of a packed batch, and with room for the rest. */
   static ByteBuffer beginPacked(
-      ChangeBatch batch, boolean hasPieces, boolean hasNegativeLeases, int restBytes) {
+      ChangeBatch batch, boolean hasPieces, int recordFormat, int restBytes) {
     boolean hasOffsets = hasPieces || batch.from().isWithinRecord() || batch.to().isWithinRecord();
     ByteBuffer out = ByteBuffer.allocate(18 + size(batch.from()) + size(batch.to()) + restBytes);
-    byte least = hasOffsets ? PIECES_FORMAT : PACKED_FORMAT;
-    put(
-        batch.from(),
-        out.put(hasNegativeLeases ? NEGATIVE_LEASES_FORMAT : least).putLong(batch.storeId()));
+    byte format =
+        switch (recordFormat) {
+          case BatchFormat.TWELFTH -> LABELS_FORMAT;
+          case BatchFormat.ELEVENTH -> NEGATIVE_LEASES_FORMAT;
+          default -> hasOffsets ? PIECES_FORMAT : PACKED_FORMAT;
+        };
+    put(batch.from(), out.put(format).putLong(batch.storeId()));
     put(batch.to(), out);
     return out.putLong(batch.completeMillis()).put((byte) ENDS.indexOf(batch.end()));
   }
@@ -109,8 +120,8 @@ public final class ChangeLogCodec implements ChangeCodec {
     ByteBuffer in = bytes.slice();
     try {
       int format = in.get() & 0xFF;
-      if (format > NEGATIVE_LEASES_FORMAT) {
-        throw new NewerFormatException(what, format, NEGATIVE_LEASES_FORMAT);
+      if (format > LABELS_FORMAT) {
+        throw new NewerFormatException(what, format, LABELS_FORMAT);
       }
       T decoded = reader.apply(in);
       if (format < FIRST_FORMAT || in.hasRemaining()) {
@@ -139,6 +150,7 @@ public final class ChangeLogCodec implements ChangeCodec {
   public static int size(ChangeRecord record) {
     return 17
         + size(record.end())
+        + (record.label() == null ? 0 : 1 + LabelCodec.size(record.label()))
         + (record.author() == null ? 0 : 16)
         + SequenceCodec.size(
             record.keys(),
@@ -198,7 +210,11 @@ public final class ChangeLogCodec implements ChangeCodec {
   /** Writes a record at the buffer's position. */
   public static void put(ChangeRecord record, ByteBuffer out) {
     put(record.end(), out.putLong(record.group()));
-    out.putLong(record.atMillis()).put((byte) (record.author() == null ? 0 : 1));
+    out.putLong(record.atMillis());
+    if (record.label() != null) {
+      LabelCodec.encode(record.label(), out.put(LABEL));
+    }
+    out.put((byte) (record.author() == null ? 0 : 1));
     if (record.author() != null) {
       AuthStateCodec.put(record.author(), out);
     }
@@ -276,13 +292,19 @@ public final class ChangeLogCodec implements ChangeCodec {
 
   /** Reads the record at the buffer's position. */
   public static ChangeRecord record(ByteBuffer in) {
+    long group = in.getLong();
+    ChangeCursor end = cursor(in);
+    long atMillis = in.getLong();
+    byte tag = in.get();
+    ChangeLabel label = tag == LABEL ? LabelCodec.decode(in) : null;
     return new ChangeRecord(
-        in.getLong(),
-        cursor(in),
-        in.getLong(),
-        in.get() == 0 ? null : AuthStateCodec.id(in),
+        group,
+        end,
+        atMillis,
+        (label == null ? tag : in.get()) == 0 ? null : AuthStateCodec.id(in),
         SequenceCodec.list(in, ChangeLogCodec::write),
-        SequenceCodec.list(in, ChangeLogCodec::event));
+        SequenceCodec.list(in, ChangeLogCodec::event),
+        label);
   }
 
   private static KeyWrite write(ByteBuffer in) {

@@ -6,6 +6,7 @@ import static io.raftkv.adapters.storage.codec.PackedRecords.numberUpTo;
 import static io.raftkv.adapters.storage.codec.PackedRecords.putNumber;
 
 import io.raftkv.domain.changelog.ChangeEvent;
+import io.raftkv.domain.command.ChangeLabel;
 import io.raftkv.domain.history.HistoryRecord;
 import io.raftkv.domain.history.LazyValue;
 import io.raftkv.domain.history.Mark;
@@ -46,6 +47,8 @@ final class HistoryRecords {
     int bytes = 0;
     for (HistoryRecord record : records) {
       bytes += NUMBERS_BYTES + SequenceCodec.size(record.events(), ChangeLogCodec::size);
+      ChangeLabel label = record.changes().label();
+      bytes += label == null ? 0 : label.approximateBytes();
       for (KeyChange change : record.changes().changes()) {
         bytes += change.key().size() + bytesAtMost(change.now()) + bytesAtMost(change.before());
       }
@@ -91,6 +94,7 @@ final class HistoryRecords {
     putNumber(changes.index() - last.index(), out);
     putNumber(changes.term() - last.term(), out);
     putNumber(changes.atMillis() - last.atMillis(), out);
+    authors.writeLabel(changes.label(), out);
     authors.writeAuthor(changes.author(), out);
     putNumber(record.to().left(), out);
     putNumber(record.events().size(), out);
@@ -110,11 +114,13 @@ final class HistoryRecords {
     long index = last.index() + number(in);
     long term = last.term() + number(in);
     long millis = last.atMillis() + number(in);
+    ChangeLabel label = authors.readLabel(in);
     UUID author = authors.readAuthor(in);
     int left = numberUpTo(Integer.MAX_VALUE, in);
     List<ChangeEvent> events = list(in, ChangeLogCodec::event);
     last =
-        new Changes(revision, index, term, millis, list(in, _ -> readChange(revision, in)), author);
+        new Changes(
+            revision, index, term, millis, list(in, _ -> readChange(revision, in)), author, label);
     return HistoryRecord.after(from, kind, last, events, left);
   }
 

@@ -1,12 +1,12 @@
 package io.raftkv.adapters.storage.codec;
 
 import io.raftkv.application.port.changelog.ChangeCodec;
-import io.raftkv.domain.BatchFormat;
 import io.raftkv.domain.changelog.ChangeBatch;
 import io.raftkv.domain.changelog.ChangeCursor;
 import io.raftkv.domain.changelog.ChangeEvent;
 import io.raftkv.domain.changelog.ChangeRecord;
 import io.raftkv.domain.changelog.KeyWrite;
+import io.raftkv.domain.command.ChangeLabel;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.shard.TransferredKey;
@@ -26,6 +26,8 @@ final class PackedRecords {
   private static final byte NO_AUTHOR = 0;
   private static final byte NEW_AUTHOR = 1;
   private static final byte SAME_AUTHOR = 2;
+  private static final byte NEW_LABEL = 3;
+  private static final byte SAME_LABEL = 4;
 
   /** More than the size of all numbers of a record, or of a key. */
   private static final int NUMBERS_BYTES = 100;
@@ -34,14 +36,15 @@ final class PackedRecords {
   private long index;
   private long millis;
   private @Nullable UUID lastAuthor;
+  private @Nullable ChangeLabel lastLabel;
 
   /** Packs records into a buffer that grows. */
   static final class Encoder implements ChangeCodec.BatchEncoder {
     private final PackedRecords records = new PackedRecords();
     private ByteBuffer out = ByteBuffer.allocate(0);
     private int count;
+    private int recordFormat; // the newest BatchFormat of a record
     private boolean hasPieces;
-    private boolean hasNegativeLeases;
 
     @Override
     public void add(ChangeRecord record) {
@@ -52,7 +55,7 @@ final class PackedRecords {
       records.write(record, out);
       count++;
       hasPieces |= record.isPiece();
-      hasNegativeLeases |= record.format() >= BatchFormat.ELEVENTH;
+      recordFormat = Math.max(recordFormat, record.format());
     }
 
     @Override
@@ -62,8 +65,7 @@ final class PackedRecords {
 
     @Override
     public byte[] finish(ChangeBatch header) {
-      return ChangeLogCodec.beginPacked(
-              header, hasPieces, hasNegativeLeases, Integer.BYTES + size())
+      return ChangeLogCodec.beginPacked(header, hasPieces, recordFormat, Integer.BYTES + size())
           .putInt(count)
           .put(out.array(), 0, size())
           .array();
@@ -71,7 +73,7 @@ final class PackedRecords {
   }
 
   private static int bytesAtMost(ChangeRecord record) {
-    long bytes = NUMBERS_BYTES;
+    long bytes = NUMBERS_BYTES + (record.label() == null ? 0L : record.label().approximateBytes());
     for (KeyWrite write : record.keys()) {
       bytes +=
           (long) NUMBERS_BYTES
@@ -98,6 +100,7 @@ final class PackedRecords {
       putNumber(-end.offset(), out);
     }
     putNumber(end.ordinal(), out);
+    writeLabel(record.label(), out);
     writeAuthor(record.author(), out);
     putNumber(record.keys().size(), out);
     for (KeyWrite write : record.keys()) {
@@ -120,13 +123,36 @@ final class PackedRecords {
     int offset = Math.clamp(-number(in), 0, Integer.MAX_VALUE);
     int ordinal = numberUpTo(Integer.MAX_VALUE, offset == 0 ? in.position(start) : in);
     ChangeCursor end = new ChangeCursor(revision, revisionMillis, index, ordinal, 0, offset);
+    ChangeLabel label = readLabel(in);
     return new ChangeRecord(
         group,
         end,
         millis,
         readAuthor(in),
         list(in, this::readKey),
-        list(in, ChangeLogCodec::event));
+        list(in, ChangeLogCodec::event),
+        label);
+  }
+
+  /** Writes nothing without a label. Its tags differ from those of the author, who follows. */
+  void writeLabel(@Nullable ChangeLabel label, ByteBuffer out) {
+    if (label != null && label.equals(lastLabel)) {
+      out.put(SAME_LABEL);
+    } else if (label != null) {
+      LabelCodec.encode(label, out.put(NEW_LABEL));
+      lastLabel = label;
+    }
+  }
+
+  @Nullable ChangeLabel readLabel(ByteBuffer in) {
+    byte tag = in.get();
+    if (tag == NEW_LABEL) {
+      lastLabel = LabelCodec.decode(in);
+    } else if (tag != SAME_LABEL || lastLabel == null) {
+      in.position(in.position() - 1);
+      return null;
+    }
+    return lastLabel;
   }
 
   void writeAuthor(@Nullable UUID author, ByteBuffer out) {

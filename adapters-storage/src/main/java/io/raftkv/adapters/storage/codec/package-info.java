@@ -3,7 +3,7 @@
  * snapshots hold outcomes and the auth state.
  *
  * <pre>
- * commandBatch := format:u8 (1 to 10)  proposedAtMillis:i64  count:u32  command*
+ * commandBatch := format:u8 (1 to 12)  proposedAtMillis:i64  count:u32  command*
  * command  := 1 put | 2 delete | 3 batch | 4 setDeadline | 5 expire | 6 once
  *           | 7 by | 8 changeAccess | 9 txn | 10 setStoreId (the number is the command's tag:u8)
  *           | 11 grantLease | 12 revokeLease | 13 endLeases | 14 putLeased   (only in format 2)
@@ -13,6 +13,8 @@
  *           | 35 fencedOnce   (only in format 6)
  *           | 36 standbyCommand   (only in format 7)
  *           | 37 checkpointLeases   (only in format 10)
+ *           | 38 label (0 | 1 author:u128) command (after its tag: not 38)   (only in format 12)
+ * label    := (0 | 1 millis:u64 nonce:u64, the id of the change)  length:u16 message in UTF-8
  * put      := key value deadlineMillis:i64 precondition
  * delete   := key precondition
  * putLeased := put leaseId:u64
@@ -151,9 +153,10 @@
  *             (0 | 1 position)  completeMillis:i64
  * changeBatch := format:u8  storeId:u64  position (from)  position (to)  completeMillis:i64
  *             end:u8 (0 partial, 1 current, 2 final, 3 relayed)  count:u32
- *             (record* in format 1 | packed* in formats 2 to 4; 4 if a leaseId has its top bit set)
+ *             (record* in format 1 | packed* in formats 2 to 5; 4 if a leaseId has its top bit set,
+ *             5 with a label)
  * packed   := group:n  revision:d  index:d  atMillis:d  (atMillis - revisionMillis):n
- *             [-offset:n]  ordinal:n
+ *             [-offset:n]  ordinal:n  [3 label | 4 (the last label)]
  *             (0 | 1 author:u128 | 2 (the last author))  count:n packedKey*  count:n event*
  * packedKey := kind:u8 key, and unless the kind removes it: length:n bytes  version:n
  *             (revision - createRevision):n  (revision - modRevision):n  deadlineMillis:n leaseId:n
@@ -163,7 +166,7 @@
  * hash     := (-1 - group):i64  entry:i64  stateHash:u64 (void unless it is the cursor's last entry)
  * cursor   := revision:u64  revisionMillis:i64  index:u64  [-offset:i32]  ordinal:u32
  *             (an offset needs format 9 of commands, and format 3 of changes and positions)
- * record   := group:u64  cursor  atMillis:i64  (0 | 1 author:u128)  count:u32
+ * record   := group:u64  cursor  atMillis:i64  [3 label]  (0 | 1 author:u128)  count:u32
  *             (kind:u8 (0 put, 1 conditional put, 2 ttl, 3 delete, 4 expire) keyState)*
  *             count:u32 event*
  * keyState := key (0 | 1 value version:u64 createRevision:u64 modRevision:u64 deadlineMillis:i64
@@ -178,6 +181,7 @@
  * historyBlock := sealed(historyRecord*)      indexPage := sealed(indexEntry*)
  * sealed(x) := 1 length:u32 x | 2 length:u32 (of x) and x as one Zstandard frame
  * historyRecord := kind:u8 (0 keys, 1 events, 2 moved)  revision:d  index:d  term:d  atMillis:d
+ *             [3 label | 4 (the last label)]   (only in snapshots of format 18)
  *             (0 | 1 author:u128 | 2 (the last author))  left:n (changes in later records)
  *             count:n event*  count:n keyChange*
  * keyChange := kind:u8 (0 put, 1 delete, 2 expire, 3 ttl)  flags:u8 (1 conditional, 2 has a version
@@ -191,7 +195,7 @@
  * historyPart := 1 mark floor:u64 readFloor:u64 forgottenTransfers:u64 (beginning)
  *           | 2 shard:u64 back:u8 range incoming:u8 revision:u64 (transfer)
  *           | 3 offset:u32 (attachment: the value that this change of the next block has replaced)
- *           | 4 mark leastPrepared:u64 (block, with its end)
+ *           | 4 mark leastPrepared:u64 (block, with its end) | 7 the same, with labels
  *           | 5 key position:u64 existedBefore:u8 (page, with its first entry)
  *           | 6 endPosition:u64 weight:u64 level:u8 (segment; 0 of a block, 1 merged, 2 closed)
  * mark     := position:u64 revision:u64 revisions:u64 millis:i64 offset:u64 left:u32 index:u64

@@ -14,7 +14,11 @@ import java.util.List;
  * @param hasBlocks whether the history has blocks, instead of being an undo log
  */
 record Contents(
-    SnapshotVersion wholeVersion, long historyFloor, boolean hasBlocks, List<FileExtent> files) {
+    SnapshotVersion wholeVersion,
+    long historyFloor,
+    boolean hasBlocks,
+    boolean hasLabels,
+    List<FileExtent> files) {
   static final long NO_HISTORY = Long.MAX_VALUE;
 
   boolean hasHistory() {
@@ -45,6 +49,9 @@ record Contents(
     if (!hasHistory()) {
       return SnapshotVersion.FILES;
     }
+    if (hasLabels) {
+      return SnapshotVersion.LABELED_BLOCKS;
+    }
     return hasBlocks ? SnapshotVersion.BLOCKS : SnapshotVersion.HISTORY;
   }
 
@@ -57,7 +64,9 @@ record Contents(
       List<FileExtent> files = new ArrayList<>();
       block.parse(() -> files.add(new FileExtent(in.getLong(), in.getInt())));
       if (whole != null && whole != SnapshotVersion.WITHOUT_AUTH && !whole.hasContents) {
-        Contents contents = new Contents(whole, floor, version == SnapshotVersion.BLOCKS, files);
+        boolean hasLabels = version == SnapshotVersion.LABELED_BLOCKS;
+        boolean hasBlocks = hasLabels || version == SnapshotVersion.BLOCKS;
+        Contents contents = new Contents(whole, floor, hasBlocks, hasLabels, files);
         if (contents.version() == version) {
           return contents;
         }

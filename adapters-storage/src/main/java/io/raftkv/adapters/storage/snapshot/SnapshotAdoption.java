@@ -88,7 +88,11 @@ public final class SnapshotAdoption {
         Contents whole = arriving.contents();
         Contents contents =
             new Contents(
-                whole.wholeVersion(), whole.historyFloor(), whole.hasBlocks(), files.sync());
+                whole.wholeVersion(),
+                whole.historyFloor(),
+                whole.hasBlocks(),
+                whole.hasLabels(),
+                files.sync());
         SnapshotReader reader =
             new SnapshotReader(blocks).with(snapshots.valuesIn(contents.files()));
         Adopted adopted = store(reader, contents.beginning(reader.header()), false);

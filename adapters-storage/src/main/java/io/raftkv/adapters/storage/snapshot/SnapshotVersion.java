@@ -38,9 +38,10 @@ enum SnapshotVersion {
   BLOCKS(14, 9, false, true),
   PIECES(15, 9, true, false),
   CHECKPOINTS(16, 9, true, false),
-  NEGATIVE_LEASES(17, 9, true, false);
+  NEGATIVE_LEASES(17, 9, true, false),
+  LABELED_BLOCKS(18, 9, false, true);
 
-  static final SnapshotVersion NEWEST = NEGATIVE_LEASES;
+  static final SnapshotVersion NEWEST = LABELED_BLOCKS;
 
   final int number;
 

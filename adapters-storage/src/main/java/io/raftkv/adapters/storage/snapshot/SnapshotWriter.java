@@ -89,7 +89,7 @@ public final class SnapshotWriter {
       OutputStream out)
       throws IOException {
     long floor = changes.isEmpty() ? Contents.NO_HISTORY : changes.getLast().revision() - 1;
-    Contents contents = new Contents(SnapshotVersion.leastFor(image), floor, false, files);
+    Contents contents = new Contents(SnapshotVersion.leastFor(image), floor, false, false, files);
     return write(image, header, contents, writer -> writer.addAll(changes), out);
   }
 
@@ -101,7 +101,9 @@ public final class SnapshotWriter {
     if (history.isEmpty()) {
       return write(image, header, files, List.of(), out);
     }
-    Contents contents = new Contents(SnapshotVersion.leastFor(image), history.floor(), true, files);
+    Contents contents =
+        new Contents(
+            SnapshotVersion.leastFor(image), history.floor(), true, history.hasLabels(), files);
     return write(
         image,
         header,

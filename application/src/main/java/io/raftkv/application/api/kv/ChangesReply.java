@@ -1,5 +1,7 @@
 package io.raftkv.application.api.kv;
 
+import io.raftkv.domain.command.ChangeId;
+import io.raftkv.domain.command.ChangeLabel;
 import io.raftkv.domain.key.Key;
 import java.util.Comparator;
 import java.util.List;
@@ -17,15 +19,21 @@ public sealed interface ChangesReply extends KvReply permits ChangesReply.Rows, 
    * A page, the newest row first. It may be empty although more pages follow.
    *
    * @param next the last position that was examined; null if no older rows exist
+   * @param droppedMillis the time of the newest revision that the history has dropped; 0 if none
    */
-  record Rows(List<Row> rows, @Nullable Position next) implements ChangesReply {
+  record Rows(List<Row> rows, @Nullable Position next, long droppedMillis) implements ChangesReply {
     public Rows {
       rows = List.copyOf(rows);
     }
 
+    /** Creates a page of a history that has dropped nothing. */
+    public Rows(List<Row> rows, @Nullable Position next) {
+      this(rows, next, 0);
+    }
+
     /** Returns the same page with each row converted. */
     public Rows map(UnaryOperator<Row> convert) {
-      return new Rows(rows.stream().map(convert).toList(), next);
+      return new Rows(rows.stream().map(convert).toList(), next, droppedMillis);
     }
   }
 
@@ -58,6 +66,7 @@ public sealed interface ChangesReply extends KvReply permits ChangesReply.Rows, 
    * @param key the first of the changed keys
    * @param author as in {@link HistoryReply.Event}
    * @param apiKey the same
+   * @param label null if the writer gave none
    */
   record Row(
       Position position,
@@ -67,7 +76,20 @@ public sealed interface ChangesReply extends KvReply permits ChangesReply.Rows, 
       Key key,
       @Nullable UUID authorId,
       @Nullable String author,
-      @Nullable String apiKey) {
+      @Nullable String apiKey,
+      @Nullable ChangeLabel label) {
+    /** Creates a row without a label. */
+    public Row(
+        Position position,
+        int written,
+        int deleted,
+        int expired,
+        Key key,
+        @Nullable UUID authorId,
+        @Nullable String author,
+        @Nullable String apiKey) {
+      this(position, written, deleted, expired, key, authorId, author, apiKey, null);
+    }
 
     /** Creates a row that names no API key. */
     public Row(
@@ -81,20 +103,27 @@ public sealed interface ChangesReply extends KvReply permits ChangesReply.Rows, 
       this(position, written, deleted, expired, key, authorId, author, null);
     }
 
-    /**
-     * Returns whether this may be a step of a larger deletion. The history does not link the steps.
-     */
+    /** Returns the change of which this is a step; null if it is a change of its own. */
+    public @Nullable ChangeId change() {
+      return label == null ? null : label.id();
+    }
+
+    public long keys() {
+      return (long) written + deleted + expired;
+    }
+
+    /** Returns whether the revision has only deleted keys, and more than one. */
     public boolean isBulkDelete() {
       return written == 0 && deleted > 1;
     }
 
     public Row inGroup(long id) {
       return new Row(
-          position.inGroup(id), written, deleted, expired, key, authorId, author, apiKey);
+          position.inGroup(id), written, deleted, expired, key, authorId, author, apiKey, label);
     }
 
     public Row withKey(Key other) {
-      return new Row(position, written, deleted, expired, other, authorId, author, apiKey);
+      return new Row(position, written, deleted, expired, other, authorId, author, apiKey, label);
     }
 
     /** Returns the row with the name of its author in place of the id. */
@@ -107,7 +136,7 @@ public sealed interface ChangesReply extends KvReply permits ChangesReply.Rows, 
         Function<UUID, @Nullable String> names, Function<UUID, @Nullable String> apiKeys) {
       String name = authorId == null ? null : names.apply(authorId);
       String used = authorId == null || name == null ? null : apiKeys.apply(authorId);
-      return new Row(position, written, deleted, expired, key, null, name, used);
+      return new Row(position, written, deleted, expired, key, null, name, used, label);
     }
   }
 }

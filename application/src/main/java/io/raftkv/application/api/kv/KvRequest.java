@@ -217,24 +217,41 @@ public sealed interface KvRequest<R> {
       long sinceMillis,
       int keysMin,
       int limit,
-      ReadConsistency consistency)
+      ReadConsistency consistency,
+      @Nullable ChangeSelection only)
       implements Read<ChangesReply> {
     public ListChanges {
       ranges = List.copyOf(ranges);
     }
 
+    /** Creates the request for all changes. */
+    public ListChanges(
+        List<KeyRange> ranges,
+        ChangesReply.Position before,
+        long sinceMillis,
+        int keysMin,
+        int limit,
+        ReadConsistency consistency) {
+      this(ranges, before, sinceMillis, keysMin, limit, consistency, null);
+    }
+
+    /** Asks only for some changes. A node of an earlier version lists the others, too. */
+    public ListChanges withOnly(@Nullable ChangeSelection other) {
+      return new ListChanges(ranges, before, sinceMillis, keysMin, limit, consistency, other);
+    }
+
     public ListChanges withRanges(List<KeyRange> others) {
-      return new ListChanges(others, before, sinceMillis, keysMin, limit, consistency);
+      return new ListChanges(others, before, sinceMillis, keysMin, limit, consistency, only);
     }
 
     public ListChanges withBefore(ChangesReply.Position other) {
-      return new ListChanges(ranges, other, sinceMillis, keysMin, limit, consistency);
+      return new ListChanges(ranges, other, sinceMillis, keysMin, limit, consistency, only);
     }
 
     @Override
     public ListChanges linearizable() {
       return new ListChanges(
-          ranges, before, sinceMillis, keysMin, limit, ReadConsistency.LINEARIZABLE);
+          ranges, before, sinceMillis, keysMin, limit, ReadConsistency.LINEARIZABLE, only);
     }
 
     @Override

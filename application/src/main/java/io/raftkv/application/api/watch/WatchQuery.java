@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  *     a start revision or the current keys
  * @param mayStartStale whether a watch without a start revision begins at this node's state if no
  *     quorum confirms that state soon. Only for stores without shards
+ * @param refusesFuture whether the watch ends as compacted if the store has not reached its start,
+ *     as after the store was set up anew. Otherwise it waits for that revision, as in etcd
  */
 public record WatchQuery(
     KeyRange range,
@@ -30,7 +32,8 @@ public record WatchQuery(
     boolean initial,
     Duration progressInterval,
     @Nullable ResumeToken resume,
-    boolean mayStartStale) {
+    boolean mayStartStale,
+    boolean refusesFuture) {
   /** The progress interval of watchers who do not choose one. */
   public static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(10);
 
@@ -44,6 +47,42 @@ public record WatchQuery(
       throw new IllegalArgumentException(
           "a watch starts at a revision or with the keys as they are");
     }
+  }
+
+  /** Creates a query that waits for a revision in the future. */
+  public WatchQuery(
+      KeyRange range,
+      Set<KeyChange.Kind> kinds,
+      long startRevision,
+      int delivered,
+      boolean initial,
+      Duration progressInterval,
+      @Nullable ResumeToken resume,
+      boolean mayStartStale) {
+    this(
+        range,
+        kinds,
+        startRevision,
+        delivered,
+        initial,
+        progressInterval,
+        resume,
+        mayStartStale,
+        false);
+  }
+
+  /** Returns the same query with {@link #refusesFuture}. */
+  public WatchQuery refusingFuture() {
+    return new WatchQuery(
+        range,
+        kinds,
+        startRevision,
+        delivered,
+        initial,
+        progressInterval,
+        resume,
+        mayStartStale,
+        true);
   }
 
   /** Creates a query that needs a quorum to begin at the present. */

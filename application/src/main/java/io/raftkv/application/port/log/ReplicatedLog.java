@@ -3,6 +3,7 @@ package io.raftkv.application.port.log;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.SnapshotReply;
 import io.raftkv.application.trace.RequestTrace;
+import io.raftkv.domain.BatchFormat;
 import io.raftkv.domain.command.CommandBatch;
 import java.io.IOException;
 import java.util.List;
@@ -49,6 +50,11 @@ public interface ReplicatedLog {
   /** Returns whether the log itself lets batches wait for an entry under way, and merges them. */
   default boolean mergesBatches() {
     return false;
+  }
+
+  /** Returns the newest {@link BatchFormat} that all replicas can apply, as far as is known. */
+  default int commonFormat() {
+    return BatchFormat.NEWEST;
   }
 
   /**

@@ -13,7 +13,6 @@ import io.raftkv.application.shard.rpc.ShardRequest;
 import io.raftkv.application.shard.rpc.ShardResponse;
 import io.raftkv.application.store.ReplicatedStore;
 import io.raftkv.domain.access.Denial;
-import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.TwoPhaseCommand;
 import io.raftkv.domain.key.Key;
@@ -144,8 +143,8 @@ public record LocalShard(LocalReplicas groups, long id, Group group) implements 
   }
 
   @Override
-  public CompletableFuture<WriteReply> submit(Command.Internal command) {
-    return group.commit().submit(command);
+  public CompletableFuture<WriteReply> submit(ShardRequest.Propose proposal) {
+    return group.commit().submit(proposal.labeled());
   }
 
   @Override

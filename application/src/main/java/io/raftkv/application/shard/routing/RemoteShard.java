@@ -107,9 +107,9 @@ record RemoteShard(LocalReplicas groups, Shard shard) implements ShardHandle {
   }
 
   @Override
-  public CompletableFuture<WriteReply> submit(Command.Internal command) {
+  public CompletableFuture<WriteReply> submit(ShardRequest.Propose proposal) {
     return client()
-        .send(shard, new ShardRequest.Propose(command), isRepeatable(command))
+        .send(shard, proposal, isRepeatable(proposal.command()))
         .thenApply(
             reply ->
                 reply instanceof ShardResponse.Written(var written)

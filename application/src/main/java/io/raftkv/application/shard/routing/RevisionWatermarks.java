@@ -161,8 +161,8 @@ public final class RevisionWatermarks {
    */
   ShardResponse note(long shard, ShardRequest.Body request, ShardResponse reply) {
     switch (request) {
-      case ShardRequest.Propose(Command.TwoPhaseOp(TwoPhaseCommand.Commit _)),
-          ShardRequest.Propose(Command.TwoPhaseOp(TwoPhaseCommand.Resolve _)) -> {
+      case ShardRequest.Propose(Command.TwoPhaseOp(TwoPhaseCommand.Commit _), _, _),
+          ShardRequest.Propose(Command.TwoPhaseOp(TwoPhaseCommand.Resolve _), _, _) -> {
         if (reply.failure() instanceof WriteReply.Applied(Outcome.ShardCommandApplied done)) {
           raise(shard, done.number());
         }

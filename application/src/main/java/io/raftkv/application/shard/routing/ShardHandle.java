@@ -54,7 +54,11 @@ public sealed interface ShardHandle permits LocalShard, RemoteShard {
   }
 
   /** Applies a command of the store itself, which does no harm if it arrives twice. */
-  CompletableFuture<WriteReply> submit(Command.Internal command);
+  CompletableFuture<WriteReply> submit(ShardRequest.Propose proposal);
+
+  default CompletableFuture<WriteReply> submit(Command.Internal command) {
+    return submit(new ShardRequest.Propose(command));
+  }
 
   /** Takes a step of a transaction over several shards, other than the first. */
   default CompletableFuture<WriteReply> submit(TwoPhaseCommand step) {

@@ -4,6 +4,7 @@ import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.kv.Arrival;
 import io.raftkv.application.trace.RequestTrace;
 import io.raftkv.domain.access.AuthContext;
+import io.raftkv.domain.command.ChangeLabel;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,21 +15,27 @@ import org.jspecify.annotations.Nullable;
  * @param before the transfer before which the group is to read keys that it has released; null if
  *     the group is to serve the keys now. An older node does not see it, and refuses such keys
  * @param knowsBlocks false if the sender is too old to decode a reply about damaged history
+ * @param label what the history is to say about the caller's writes; null if nothing
  */
 public record RequestContext(
     @Nullable AuthContext authContext,
     long authRevision,
     RequestTrace trace,
     @Nullable Arrival before,
-    boolean knowsBlocks) {
+    boolean knowsBlocks,
+    @Nullable ChangeLabel label) {
   /** Creates the context for the group that serves the keys now. */
   public RequestContext(@Nullable AuthContext authContext, long authRevision, RequestTrace trace) {
-    this(authContext, authRevision, trace, null, true);
+    this(authContext, authRevision, trace, null, true, null);
   }
 
   /** Returns the context for the group that had the keys before. */
   public RequestContext withBefore(Arrival arrival) {
-    return new RequestContext(authContext, authRevision, trace, arrival, knowsBlocks);
+    return new RequestContext(authContext, authRevision, trace, arrival, knowsBlocks, label);
+  }
+
+  public RequestContext withLabel(@Nullable ChangeLabel other) {
+    return new RequestContext(authContext, authRevision, trace, before, knowsBlocks, other);
   }
 
   /** Returns what the groups know of the caller. */
@@ -36,6 +43,9 @@ public record RequestContext(
     return new RequestContext(
         caller instanceof Caller.Known known ? known.authContext() : null,
         caller.authRevision(),
-        caller.origin().trace());
+        caller.origin().trace(),
+        null,
+        true,
+        caller.origin().label());
   }
 }

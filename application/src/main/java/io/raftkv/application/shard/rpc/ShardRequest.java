@@ -4,12 +4,14 @@ import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.PageQuery;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.domain.changelog.ChangeCursor;
+import io.raftkv.domain.command.ChangeLabel;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.TwoPhaseCommand;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.shard.TransferredKey;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -114,7 +116,19 @@ public record ShardRequest(long shard, Body body) {
   public record SyncAuthState(long revision) implements Body {}
 
   /** Asks to apply a command of the store itself. */
-  public record Propose(Command.Internal command) implements Body {}
+  public record Propose(
+      Command.Internal command, @Nullable ChangeLabel label, @Nullable UUID author)
+      implements Body {
+    /** Creates the request for a command without a label. */
+    public Propose(Command.Internal command) {
+      this(command, null, null);
+    }
+
+    /** Returns the command for the log. */
+    public Command labeled() {
+      return label == null ? command : new Command.Labeled(label, author, command);
+    }
+  }
 
   /**
    * Asks to prepare a transaction's intent on keys, and to send the keys.

@@ -8,6 +8,8 @@ import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.application.shard.routing.LocalShard;
 import io.raftkv.application.shard.routing.ShardHandle;
 import io.raftkv.application.shard.routing.ShardLocator;
+import io.raftkv.application.shard.rpc.ShardRequest;
+import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.TwoPhaseCommand;
 import io.raftkv.domain.shard.Shard;
@@ -72,7 +74,9 @@ public final class IntentResolver {
           && replica.group().replication().cluster().leads()
           && resolving.add(held)) {
         CompletableFuture<?> end =
-            intent.isCommitted() ? complete(groups, intent) : abort(replica, intent);
+            intent.isCommitted()
+                ? complete(groups, intent, TxnLabel.of(intent.id()))
+                : abort(replica, intent);
         var _ = end.whenComplete((_, _) -> resolving.remove(held));
       }
     }
@@ -96,6 +100,11 @@ public final class IntentResolver {
   /** Takes a step. A shard that no longer exists has no intents, so the step counts as done. */
   private static CompletableFuture<WriteReply> step(
       LocalReplicas groups, long group, TwoPhaseCommand step) {
+    return step(groups, group, new ShardRequest.Propose(new Command.TwoPhaseOp(step)));
+  }
+
+  private static CompletableFuture<WriteReply> step(
+      LocalReplicas groups, long group, ShardRequest.Propose step) {
     if (group == 0 || groups.map().find(group) != null) {
       return ShardLocator.byId(group, groups).submit(step);
     }
@@ -117,7 +126,8 @@ public final class IntentResolver {
    * @return the revisions of the groups that have the mutations now; 0 for those that had them
    *     before
    */
-  static CompletableFuture<Map<Long, Long>> complete(LocalReplicas groups, TxnIntent committed) {
+  static CompletableFuture<Map<Long, Long>> complete(
+      LocalReplicas groups, TxnIntent committed, TxnLabel label) {
     Map<Long, Long> resolved = new ConcurrentHashMap<>();
     List<CompletableFuture<?>> steps = new ArrayList<>();
     for (TxnIntent.ShardWrites share : committed.secondaryWrites()) {
@@ -125,7 +135,9 @@ public final class IntentResolver {
           step(
                   groups,
                   share.group(),
-                  new TwoPhaseCommand.Resolve(committed.id(), share.mutations()))
+                  label.proposal(
+                      new TwoPhaseCommand.Resolve(committed.id(), share.mutations()),
+                      share.mutations()))
               .thenAccept(
                   reply -> {
                     if (reply instanceof WriteReply.Applied(Outcome.ShardCommandApplied done)) {

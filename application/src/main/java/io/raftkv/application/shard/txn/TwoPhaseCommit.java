@@ -18,6 +18,7 @@ import io.raftkv.application.shard.rpc.RequestContext;
 import io.raftkv.application.shard.rpc.ShardRequest;
 import io.raftkv.application.shard.rpc.ShardResponse;
 import io.raftkv.domain.access.AuthContext;
+import io.raftkv.domain.access.Authors;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
@@ -61,6 +62,7 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the type of the reply
  */
 public final class TwoPhaseCommit<R> {
+  private final TxnLabel label;
   private final UUID id;
   private final LocalReplicas groups;
   private final RequestContext context;
@@ -80,7 +82,12 @@ public final class TwoPhaseCommit<R> {
       TransactionCounts counts,
       WriteRoute route,
       KvRequest.Write<R> request) {
-    this.id = groups.environment().newId();
+    AuthContext sender = context.authContext();
+    this.label =
+        new TxnLabel(
+            groups.first().store().labels().forSteps(context.label()),
+            sender == null ? null : Authors.of(sender.actor()));
+    this.id = label.transaction(groups.environment().newId());
     this.groups = groups;
     this.context = context;
     this.counts = counts;
@@ -270,10 +277,9 @@ public final class TwoPhaseCommit<R> {
         others()
             .map(group -> new TxnIntent.ShardWrites(group, dryRun.mutations(keysOf(group))))
             .toList();
+    List<Mutation> own = dryRun.mutations(keysOf(primary));
     return ShardLocator.byId(primary, groups)
-        .submit(
-            new TwoPhaseCommand.Commit(
-                id, dryRun.mutations(keysOf(primary)), secondaryWrites, recorded))
+        .submit(label.proposal(new TwoPhaseCommand.Commit(id, own, secondaryWrites, recorded), own))
         .thenCompose(
             reply ->
                 switch (reply) {
@@ -282,6 +288,7 @@ public final class TwoPhaseCommit<R> {
                     yield new TxnCompletion(new ReadRouter(groups, context), keys, dryRun, revision)
                         .run(
                             new TxnIntent(id, primary, keysOf(primary), secondaryWrites),
+                            label,
                             request,
                             retries);
                   }

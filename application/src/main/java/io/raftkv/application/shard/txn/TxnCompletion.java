@@ -54,12 +54,12 @@ final class TxnCompletion {
    * Returns the reply. A group that has not resolved its intent by then lets nobody read its keys.
    */
   <R> CompletableFuture<R> run(
-      TxnIntent committed, KvRequest.Write<R> request, RetryBudget retries) {
+      TxnIntent committed, TxnLabel label, KvRequest.Write<R> request, RetryBudget retries) {
     resolved.put(committed.primary(), revision);
     return retries
         .repeat(
             () ->
-                IntentResolver.complete(reader.groups(), committed)
+                IntentResolver.complete(reader.groups(), committed, label)
                     .thenApply(
                         now -> {
                           now.forEach(resolved::putIfAbsent);

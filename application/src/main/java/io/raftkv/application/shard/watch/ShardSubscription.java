@@ -103,7 +103,8 @@ final class ShardSubscription implements RangeFeed.Reader, ReplicaSelector.Liste
         isListing,
         watch.isDivided() && interval.compareTo(FRESH) > 0 ? FRESH : interval,
         null,
-        asked.mayStartStale());
+        asked.mayStartStale(),
+        asked.refusesFuture());
   }
 
   @Override

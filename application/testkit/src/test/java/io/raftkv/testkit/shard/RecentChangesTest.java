@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.api.admin.HistoryReach;
+import io.raftkv.application.api.kv.ChangeSelection;
 import io.raftkv.application.api.kv.ChangesReply;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.shard.routing.ShardedStatistics;
 import io.raftkv.application.undo.ChangeDiff;
-import io.raftkv.application.undo.ChangeId;
 import io.raftkv.application.undo.Diff;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Precondition;
@@ -157,8 +157,11 @@ final class RecentChangesTest extends ShardsTestCase {
     write(written);
     merge(shard);
     for (ChangesReply.Row row : all(list(1_000, 1))) {
-      ChangeId id = new ChangeId(row.position().group(), row.position().revision());
-      var page = new ChangeDiff(store(), Runnable::run).page(KeyRange.ALL, id, 0).join();
+      var one = ChangeSelection.of(row.position().group(), row.position().revision());
+      var page =
+          new ChangeDiff(store(), Runnable::run, KeyRange.ALL, one)
+              .page(ChangeDiff.Cursor.FIRST)
+              .join();
       Diff.Difference only =
           assertInstanceOf(ChangeDiff.Page.class, page, page::toString).differences().getFirst();
       assertEquals(row.key(), only.key());

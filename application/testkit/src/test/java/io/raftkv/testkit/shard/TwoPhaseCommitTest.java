@@ -124,7 +124,7 @@ final class TwoPhaseCommitTest extends ShardsTestCase {
 
   private static Predicate<ShardRequest> step(Class<? extends TwoPhaseCommand> kind) {
     return request ->
-        request.body() instanceof ShardRequest.Propose(Command.TwoPhaseOp(var step))
+        request.body() instanceof ShardRequest.Propose(Command.TwoPhaseOp(var step), _, _)
             && kind.isInstance(step);
   }
 

@@ -132,7 +132,8 @@ final class AppliedReadsTest extends ShardsTestCase {
             groups,
             network ->
                 (address, visit, deadline) -> {
-                  if (visit.body() instanceof ShardRequest.Propose(Command.TwoPhaseOp(var step))
+                  if (visit.body()
+                          instanceof ShardRequest.Propose(Command.TwoPhaseOp(var step), _, _)
                       && step instanceof TwoPhaseCommand.Resolve) {
                     var _ = state(0);
                     await(

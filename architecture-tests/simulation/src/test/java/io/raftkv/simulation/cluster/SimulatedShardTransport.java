@@ -49,9 +49,10 @@ record SimulatedShardTransport(SimulatedCluster cluster, SimulatedProcess proces
   /** Returns whether the sender would repeat the request, and would report no refusal as final. */
   private static boolean mayArriveTwice(ShardRequest.Body body) {
     return switch (body) {
-      case ShardRequest.Propose(Command.TwoPhaseOp(TwoPhaseCommand step)) ->
+      case ShardRequest.Propose(Command.TwoPhaseOp(TwoPhaseCommand step), _, _) ->
           !(step instanceof TwoPhaseCommand.Commit);
-      case ShardRequest.Propose(Command.ShardOp(ShardCommand step)) -> !step.canUndoLaterSteps();
+      case ShardRequest.Propose(Command.ShardOp(ShardCommand step), _, _) ->
+          !step.canUndoLaterSteps();
       case ShardRequest.EndCopy _, ShardRequest.SyncAuthState _ -> true;
       default -> false;
     };

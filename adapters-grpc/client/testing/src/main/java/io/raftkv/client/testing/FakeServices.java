@@ -2,6 +2,8 @@ package io.raftkv.client.testing;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.raftkv.protocol.v1.BeginChangeRequest;
+import io.raftkv.protocol.v1.BeginChangeResponse;
 import io.raftkv.protocol.v1.CompactRequest;
 import io.raftkv.protocol.v1.CompactResponse;
 import io.raftkv.protocol.v1.DeleteRangeRequest;
@@ -27,6 +29,7 @@ import io.raftkv.protocol.v1.WatchRequest;
 import io.raftkv.protocol.v1.WatchResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -297,6 +300,15 @@ final class FakeServices extends KVGrpc.KVImplBase {
   @Override
   public void compact(CompactRequest request, StreamObserver<CompactResponse> client) {
     write(client, () -> store.compact(request));
+  }
+
+  /** Issues an id of the server's form. The fake keeps no list of changes. */
+  @Override
+  public void beginChange(BeginChangeRequest request, StreamObserver<BeginChangeResponse> client) {
+    String digits = UUID.randomUUID().toString().replace("-", "");
+    String id = digits.substring(0, 11) + "-" + digits.substring(23);
+    client.onNext(BeginChangeResponse.newBuilder().setId(id).build());
+    client.onCompleted();
   }
 
   @Override

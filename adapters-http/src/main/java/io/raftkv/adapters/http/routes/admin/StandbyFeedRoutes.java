@@ -130,7 +130,8 @@ public final class StandbyFeedRoutes {
         () -> {
           switch (feed.changes().read(store, decode(position))) {
             case ChangeLog.Reply.Read(ChangeBatch batch) -> {
-              byte[] bytes = feed.codec().encode(batch);
+              boolean knowsLabels = call.requestHeaders().contains("X-Raft-Labels");
+              byte[] bytes = feed.codec().encode(knowsLabels ? batch : batch.withoutLabels());
               call.reservation().force(bytes.length);
               StreamedBody.send(
                   call,

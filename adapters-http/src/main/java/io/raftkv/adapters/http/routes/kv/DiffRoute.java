@@ -5,30 +5,40 @@ import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.call.LongResponses;
 import io.raftkv.adapters.http.call.Route;
 import io.raftkv.adapters.http.call.Rule;
+import io.raftkv.adapters.http.message.Json;
 import io.raftkv.adapters.http.message.Query;
 import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.adapters.http.message.ValueEncoding;
 import io.raftkv.adapters.http.routes.common.EntryJson;
 import io.raftkv.adapters.http.routes.common.RequestParser;
+import io.raftkv.application.api.kv.ChangeSelection;
+import io.raftkv.application.api.kv.ChangesReply.Position;
 import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.application.problem.Problems;
 import io.raftkv.application.syntax.ListCursor;
 import io.raftkv.application.undo.ChangeDiff;
-import io.raftkv.application.undo.ChangeId;
 import io.raftkv.application.undo.Diff;
+import io.raftkv.domain.command.ChangeId;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.undertow.util.Methods;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code GET /diff}: lists the keys that differ from an earlier state, or those that one change has
- * made different. Each page is a request for {@code POST /revert}.
+ * {@code GET /diff}: lists the keys that differ from an earlier state, or those that some changes
+ * have made different. Each page is a request for {@code POST /revert}.
  */
 final class DiffRoute {
+  private static final Pattern CURSOR =
+      Pattern.compile("([0-9]{1,18})-([0-9]{1,18})-([0-9]{1,18})-([0-9]{1,18})-([0-9]{1,9})");
+
   private DiffRoute() {}
 
   static Route route() {
@@ -68,7 +78,7 @@ final class DiffRoute {
     }
   }
 
-  private static void requireOneShard(HttpCall call, KeyRange keys, String remedy) {
+  static void requireOneShard(HttpCall call, KeyRange keys, String remedy) {
     if (!call.watches().isInOneShard(keys)) {
       throw new RequestException(
           409,
@@ -99,27 +109,16 @@ final class DiffRoute {
 
   private static void ofChange(HttpCall call, KeyRange all, String change) {
     Query query = call.query();
-    ChangeId id =
-        ChangeId.parse(
-            change,
-            () -> {
-              requireOneShard(call, all, "give the id from the list of changes, such as 3:4712");
-              return call.admission().callerShards().groupOf(all);
-            });
-    if (id == null || query.flag("keep_created")) {
-      throw RequestException.badRequest(
-          "invalid_query", "change is the id of a row of /changes, and takes no keep_created");
+    if (query.flag("keep_created")) {
+      throw RequestException.badRequest("invalid_query", "change takes no keep_created");
     }
-    String cursor = query.text("cursor");
-    if (!cursor.matches("[0-9]{0,18}")) {
-      throw RequestException.of(Problems.invalidCursor());
-    }
+    ChangeSelection selection = SelectionText.parse(change, call, all);
+    ChangeDiff.Cursor from = cursor(query.text("cursor"));
     Shown shown = query.flag("values") ? Shown.BOTH : Shown.NONE;
-    ChangeDiff diff = new ChangeDiff(call.store(), call.worker());
     call.awaitOnWorker(
         call.reservation()
             .read(
-                () -> diff.page(all, id, cursor.isEmpty() ? 0 : Long.parseLong(cursor)),
+                () -> new ChangeDiff(call.store(), call.worker(), all, selection).page(from),
                 reply -> reply instanceof ChangeDiff.Page page ? Page.of(page, shown).bytes() : 0),
         granted -> {
           switch (LongResponses.granted(granted)) {
@@ -130,6 +129,24 @@ final class DiffRoute {
         });
   }
 
+  private static ChangeDiff.Cursor cursor(String text) {
+    Matcher parts = CURSOR.matcher(text);
+    if (!parts.matches()) {
+      if (text.isEmpty()) {
+        return ChangeDiff.Cursor.FIRST;
+      }
+      throw RequestException.of(Problems.invalidCursor());
+    }
+    long[] numbers =
+        IntStream.rangeClosed(1, 5).mapToLong(i -> Long.parseLong(parts.group(i))).toArray();
+    return new ChangeDiff.Cursor(
+        new Position(numbers[0], numbers[1], numbers[2]), numbers[3] - 1, (int) numbers[4]);
+  }
+
+  private static String text(ChangeDiff.Cursor cursor) {
+    return ChangesRoute.text(cursor.revision()) + "-" + (cursor.offset() + 1) + "-" + cursor.done();
+  }
+
   /** The values that a response has. */
   private enum Shown {
     NONE,
@@ -138,20 +155,34 @@ final class DiffRoute {
   }
 
   /** A response. Its cursor is null if it is the last. */
-  private record Page(List<Diff.Difference> differences, Shown shown, @Nullable String cursor) {
+  private record Page(
+      List<Diff.Difference> differences,
+      Shown shown,
+      @Nullable String cursor,
+      boolean isIncomplete,
+      Set<ChangeId> partly) {
     static Page of(Diff.Page page, Shown shown) {
       Key last = page.last();
       return new Page(
-          page.differences(), shown, last == null ? null : ListCursor.after(last, false));
+          page.differences(),
+          shown,
+          last == null ? null : ListCursor.after(last, false),
+          false,
+          Set.of());
     }
 
     static Page of(ChangeDiff.Page page, Shown shown) {
       return new Page(
-          page.differences(), shown, page.next() == 0 ? null : Long.toString(page.next()));
+          page.differences(),
+          shown,
+          page.next() == null ? null : text(page.next()),
+          page.isIncomplete(),
+          page.partly());
     }
 
     long bytes() {
       long bytes = UndoRoutes.FRAME_BYTES + (cursor == null ? 0L : cursor.length());
+      bytes += 32L * partly.size();
       for (Diff.Difference each : differences) {
         int size = shown != Shown.NONE && each.old() != null ? each.old().value().size() : 0;
         bytes += EntryJson.printedBytes(each.key().utf8(), size);
@@ -172,6 +203,13 @@ final class DiffRoute {
               write(json, each);
             }
             json.writeEndArray();
+            if (isIncomplete) {
+              json.writeBooleanField("incomplete", true);
+            }
+            if (!partly.isEmpty()) {
+              Json.writeStrings(
+                  json, "steps_of", partly.stream().map(ChangeId::toString).sorted().toList());
+            }
             json.writeBooleanField("has_more", cursor != null);
             if (cursor != null) {
               json.writeStringField("next_cursor", cursor);

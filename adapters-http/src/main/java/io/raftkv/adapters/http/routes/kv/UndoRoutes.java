@@ -48,6 +48,9 @@ import java.util.function.LongSupplier;
 public final class UndoRoutes {
   private static final int EVENTS_MAX = 1_000;
 
+  /** As many as a transaction may have. */
+  private static final int ATOMIC_CHANGES_MAX = 1_000;
+
   /** The most bytes of JSON for an event, or for a change without its key and value. */
   static final int FRAME_BYTES = 640;
 
@@ -96,17 +99,20 @@ public final class UndoRoutes {
   }
 
   private static void time(HttpCall call) {
-    Instant now =
-        call.store()
-            .deadlines()
-            .now()
-            .orElseThrow(
-                () ->
-                    new RequestException(
-                        503,
-                        "recovering",
-                        "the node is learning the store's time; retry, or use another node"));
+    Instant now = now(call);
     call.json(200, json -> json.writeStringField("time", now.toString()));
+  }
+
+  static Instant now(HttpCall call) {
+    return call.store()
+        .deadlines()
+        .now()
+        .orElseThrow(
+            () ->
+                new RequestException(
+                    503,
+                    "recovering",
+                    "the node is learning the store's time; retry, or use another node"));
   }
 
   private static void history(HttpCall call) {
@@ -174,6 +180,7 @@ public final class UndoRoutes {
         200,
         json -> {
           json.writeStringField("key_space", id.toString());
+          json.writeNumberField("atomic_changes", ATOMIC_CHANGES_MAX);
           if (!standby.status().takesWrites()) {
             json.writeBooleanField("standby", true);
           }
@@ -193,12 +200,22 @@ public final class UndoRoutes {
         bytes -> call.onWorker(() -> apply(call, Json.parseObject(bytes))));
   }
 
+  private static boolean isAtomic(JsonNode body) {
+    JsonNode given = body.path("atomic");
+    if (!given.isMissingNode() && !given.isBoolean()) {
+      throw RequestException.badRequest("invalid_request", "atomic is true or false");
+    }
+    return given.asBoolean();
+  }
+
   private static List<Command.Change> changes(JsonNode body) {
-    RequestParser.refuseUnknown(body, Set.of("changes", "has_more", "next_cursor"));
+    RequestParser.refuseUnknown(
+        body, Set.of("changes", "atomic", "incomplete", "steps_of", "has_more", "next_cursor"));
+    int most = isAtomic(body) ? ATOMIC_CHANGES_MAX : Diff.KEYS_MAX;
     JsonNode array = body.path("changes");
-    if (!array.isArray() || array.size() > Diff.KEYS_MAX) {
+    if (!array.isArray() || array.size() > most) {
       throw RequestException.badRequest(
-          "invalid_request", "changes must be an array of at most " + Diff.KEYS_MAX);
+          "invalid_request", "changes must be an array of at most " + most);
     }
     List<Command.Change> changes = OperationParser.each(array, "changes", UndoRoutes::change);
     if (changes.stream().map(Command.Change::key).distinct().count() < changes.size()) {
@@ -248,8 +265,10 @@ public final class UndoRoutes {
       int size = change instanceof Command.Put put ? put.value().size() : 0;
       long deadline =
           change instanceof Command.Put put ? put.deadlineMillis() : Command.NO_DEADLINE;
-      if (obstacle.equals(word(Obstacle.LOCK))) { // the write itself would meet all others
+      if (obstacle.equals(word(Obstacle.LOCK))) {
         skipped.put(change.key(), Obstacle.LOCK);
+      } else if (obstacle.equals(word(Obstacle.CHANGED))) {
+        skipped.put(change.key(), Obstacle.CHANGED);
       } else if (size > ImportRoutes.valueBytesMax(call, change.key())
           || call.store().deadlines().exceedsLimit(deadline)) {
         skipped.put(change.key(), Obstacle.TOO_LARGE);
@@ -258,18 +277,23 @@ public final class UndoRoutes {
       }
     }
     CallerShards shards = call.admission().callerShards();
+    boolean isAtomic = isAtomic(body);
+    Revert revert = new Revert(call.store(), call.worker());
     call.awaitOnWorker(
-        new Revert(call.store(), call.worker())
-            .run(fitting, key -> shards.groupOf(KeyRange.of(key))),
+        isAtomic && skipped.isEmpty() && !fitting.isEmpty()
+            ? revert.runAtomically(fitting)
+            : revert.run(isAtomic ? List.of() : fitting, key -> shards.groupOf(KeyRange.of(key))),
         result -> {
           if (result.failure() != null) {
             throw RequestException.of(Problems.of(result.failure()))
-                .adding("; some keys may be reverted, and the request can be repeated");
+                .adding(
+                    isAtomic ? "" : "; some keys may be reverted, and the request can be repeated");
           }
           skipped.putAll(result.skipped());
           boolean hasShards = ChangesRoute.hasShards(call);
           List<String> ids = result.written().stream().map(id -> id.text(hasShards)).toList();
-          call.json(200, json -> writeResult(json, changes.size() - skipped.size(), skipped, ids));
+          int reverted = isAtomic && !skipped.isEmpty() ? 0 : changes.size() - skipped.size();
+          call.json(200, json -> writeResult(json, reverted, skipped, ids));
         });
   }
 

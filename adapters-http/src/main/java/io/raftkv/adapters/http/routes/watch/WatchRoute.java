@@ -61,7 +61,8 @@ public final class WatchRoute {
     String id = header == null ? query.get(LAST_EVENT_PARAMETER) : header;
     ResumeToken token = id == null ? null : ResumeTokens.parse(id, range);
     if (token != null) {
-      return new WatchQuery(range, kinds, 0, 0, false, progressInterval(query), token);
+      return new WatchQuery(range, kinds, 0, 0, false, progressInterval(query), token)
+          .refusingFuture();
     }
     SseEvents.Position start = resumed(id);
     if (start == null) {
@@ -70,7 +71,8 @@ public final class WatchRoute {
       initial = false; // the client already has the initial values
     }
     return new WatchQuery(
-        range, kinds, start.revision(), start.seen(), initial, progressInterval(query));
+            range, kinds, start.revision(), start.seen(), initial, progressInterval(query))
+        .refusingFuture();
   }
 
   private static KeyRange range(Query query, int maxKeyBytes) {

@@ -92,7 +92,13 @@ final class HistoryDump extends HistoryCheck {
             record.from(),
             record.to(),
             new Changes(
-                of.revision(), of.index(), of.term(), of.atMillis(), of.changes(), user.id()),
+                of.revision(),
+                of.index(),
+                of.term(),
+                of.atMillis(),
+                of.changes(),
+                user.id(),
+                of.label()),
             record.events());
   }
 }

@@ -207,6 +207,12 @@ final class DumpPrinter implements DumpSink {
         out.field("user_id", caller.actor().userId().toString());
         command(inner);
       }
+      case Command.Labeled(var label, _, Command inner) -> {
+        if (label.id() != null) {
+          out.field("change_id", label.id().toString());
+        }
+        command(inner);
+      }
       case Command.ChangeAccess(AccessChange change) ->
           summary("change_access", "change", Summary.of(change));
       case Command.Batch(List<Command.Change> changes) ->
