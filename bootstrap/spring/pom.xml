@@ -61,6 +61,16 @@
           <classpathDependencyExcludes><exclude>org.springframework.boot:spring-boot-health</exclude></classpathDependencyExcludes>
         </configuration>
       </plugin>
+      <!-- The embedded server exists only once its jar is built. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <useModulePath>false</useModulePath>
+          <redirectTestOutputToFile>${raftkv.quiet}</redirectTestOutputToFile>
+          <classpathDependencyExcludes><exclude>org.springframework.boot:spring-boot-health</exclude></classpathDependencyExcludes>
+        </configuration>
+      </plugin>
     </plugins>
   </build>
 
@@ -71,6 +81,7 @@
       <activation><property><name>!maven.test.skip</name></property></activation>
       <dependencies>
         <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-embedded</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+        <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-formats</artifactId><scope>test</scope></dependency>
       </dependencies>
     </profile>
   </profiles>

@@ -48,6 +48,7 @@ final class RulesTest extends LockedTestCase {
       WRITE  POST /import
       WRITE  POST /import/parse
       READ   GET /changes
+      WRITE  POST /changes
       READ   GET /usage
       READ   GET /history/{key}
       READ   GET /diff

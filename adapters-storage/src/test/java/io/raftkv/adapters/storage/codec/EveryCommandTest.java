@@ -17,6 +17,8 @@ import io.raftkv.domain.changelog.ChangeCursor;
 import io.raftkv.domain.changelog.ChangeEvent;
 import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.changelog.GroupChanges;
+import io.raftkv.domain.command.ChangeId;
+import io.raftkv.domain.command.ChangeLabel;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
@@ -75,7 +77,8 @@ final class EveryCommandTest {
           "TakeOver CompactOwn KeptTogether SplitAllowed",
           "" /* only pieces of records */,
           "CheckpointLeases",
-          "" /* only negative ids of leases */);
+          "" /* only negative ids of leases */,
+          "Labeled");
 
   private static final Key KEY = Key.of("k");
   private static final Command.Put PUT = new Command.Put(KEY, Value.of("v"), 9, Precondition.NONE);
@@ -102,6 +105,7 @@ final class EveryCommandTest {
         new Command.SetDeadline(KEY, 99),
         new Command.Idempotent(ID, PUT),
         new Command.Authenticated(SENDER, PUT),
+        new Command.Labeled(new ChangeLabel(new ChangeId(1, 2), "größer"), null, PUT),
         new Command.ChangeAccess(new AccessChange.AddRole(new NamedRole("r", List.of()))),
         new Command.Compact(1),
         new Command.BumpRevision(9),
@@ -215,7 +219,9 @@ final class EveryCommandTest {
     assertEquals(
         command instanceof Command.KeyCommand, isDecoded(new Command.Idempotent(ID, PUT), command));
     assertEquals(
-        !(command instanceof Command.Internal || command instanceof Command.Authenticated),
+        !(command instanceof Command.Internal
+            || command instanceof Command.Authenticated
+            || command instanceof Command.Labeled),
         isDecoded(new Command.Authenticated(SENDER, PUT), command));
   }
 

@@ -77,7 +77,7 @@ final class SnapshotReaderTest {
     assertEquals(
         "snapshots/"
             + NAME
-            + " was written by a newer RaftKV (format 19, and this one knows formats up to 17); it"
+            + " was written by a newer RaftKV (format 19, and this one knows formats up to 18); it"
             + " is not damaged, and nothing was changed: use that version, or a newer one",
         newer.getMessage());
     SnapshotBytes first = SnapshotBytes.sound();

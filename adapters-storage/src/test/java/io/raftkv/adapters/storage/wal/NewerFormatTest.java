@@ -33,8 +33,8 @@ final class NewerFormatTest {
   @Test
   void newerEntryIsRefused() throws IOException {
     SegmentBytes segment = CraftedFolder.entries(1, 1);
-    folder.segment(1, segment.record(2, 1, new byte[] {12, 0}).bytes());
-    folder.assertNewer("entry 2 in " + CraftedFolder.path(1), 12, 11);
+    folder.segment(1, segment.record(2, 1, new byte[] {13, 0}).bytes());
+    folder.assertNewer("entry 2 in " + CraftedFolder.path(1), 13, 12);
   }
 
   @Test
@@ -49,7 +49,7 @@ final class NewerFormatTest {
   void newerSnapshotIsRefused() throws IOException {
     folder.segment(1, CraftedFolder.entries(1, 4).bytes()).snapshot(2).snapshot(3);
     String name = CraftedFolder.snapshotName(3);
-    folder.file("snapshots", name, with(folder.bytes("snapshots", name), 7, (char) 18, 72));
-    folder.assertNewer("snapshots/" + name, 18, 17);
+    folder.file("snapshots", name, with(folder.bytes("snapshots", name), 7, (char) 19, 72));
+    folder.assertNewer("snapshots/" + name, 19, 18);
   }
 }

@@ -70,6 +70,7 @@ import io.raftkv.application.standby.StandbyService;
 import io.raftkv.application.trace.RequestTrace;
 import io.raftkv.application.watch.WatchObserver;
 import io.raftkv.domain.access.Action;
+import io.raftkv.domain.command.ChangeLabel;
 import io.raftkv.simulation.engine.SeededRandom;
 import io.raftkv.simulation.engine.SimulatedExecutor;
 import io.raftkv.simulation.engine.SimulatedProcess;
@@ -513,7 +514,8 @@ public final class Server implements ReplicaFactory {
       Supplier<String> description,
       Function<Admission.Granted, CompletableFuture<T>> use) {
     ClientRequest request = new ClientRequest(connection, false);
-    Origin origin = new TrackedOrigin(ORIGIN.address(), true, ORIGIN.trace(), request);
+    ChangeLabel label = requests % 5 == 0 ? new ChangeLabel(null, "request " + requests) : null;
+    Origin origin = new TrackedOrigin(ORIGIN.address(), true, ORIGIN.trace(), request, label);
     CompletableFuture<Optional<T>> reply =
         CompletableFuture.supplyAsync(
                 () -> admission.admit(credentials(user), origin, action, "request"), process.pool())
@@ -544,7 +546,11 @@ public final class Server implements ReplicaFactory {
   }
 
   private record TrackedOrigin(
-      String address, boolean isLocal, RequestTrace trace, ClientRequest request)
+      String address,
+      boolean isLocal,
+      RequestTrace trace,
+      ClientRequest request,
+      @Nullable ChangeLabel label)
       implements ClientRequest.Tracked {}
 
   /** Returns the oldest request that has no reply yet. */

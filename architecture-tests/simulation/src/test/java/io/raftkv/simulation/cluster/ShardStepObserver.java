@@ -41,7 +41,7 @@ public final class ShardStepObserver implements CommitObserver {
   @Override
   public void committed(long group, LogEntry entry, List<Outcome> outcomes) {
     for (int i = 0; i < outcomes.size(); i++) {
-      switch (entry.batch().commands().get(i)) {
+      switch (entry.batch().commands().get(i).withoutLabels()) {
         case Command.ShardOp(ShardCommand step) -> note(group, step, outcomes.get(i));
         case Command.TwoPhaseOp(TwoPhaseCommand step) -> note(group, step, outcomes.get(i));
         case Command.Authenticated(var sender, Command.Compact _) ->

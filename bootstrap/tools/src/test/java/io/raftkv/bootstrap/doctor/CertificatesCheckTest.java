@@ -54,8 +54,10 @@ final class CertificatesCheckTest {
 
   @Test
   void aReadableKeyAMissingHostAndANearExpiryAreFound() throws IOException {
+    // The authority must end first, even if it was made in this second.
+    CertificateSpec node = CertificateSpec.node("n1").valid(now, now.plus(Duration.ofDays(366)));
     now = now.plus(Duration.ofDays(350));
-    List<Finding> findings = check(CertificateSpec.node("n1"), "rw-r--r--", "db.example");
+    List<Finding> findings = check(node, "rw-r--r--", "db.example");
     assertEquals(
         "WARN tls.cert_file, WARN certificates, FAIL tls.cert_file, WARN tls.key_file",
         Checked.brief(findings),

@@ -53,6 +53,7 @@ final class DiffRoute {
             "revision",
             "change",
             "values",
+            "new_values",
             "keep_created",
             ValueEncoding.PARAMETER,
             "cursor");
@@ -88,7 +89,8 @@ final class DiffRoute {
   }
 
   private static void withPresent(HttpCall call, KeyRange all, long revision, long since) {
-    Shown shown = call.query().flag("values") ? Shown.OLD : Shown.NONE;
+    Shown values = call.query().flag("new_values") ? Shown.BOTH : Shown.OLD;
+    Shown shown = call.query().flag("values") ? values : Shown.NONE;
     boolean keepCreated = call.query().flag("keep_created");
     Key last = ListRoute.cursor(call.query(), false);
     KeyRange rest = last == null ? all : all.from(last, false);

@@ -20,6 +20,8 @@ import io.raftkv.domain.access.RevokedToken;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.access.User;
+import io.raftkv.domain.command.ChangeId;
+import io.raftkv.domain.command.ChangeLabel;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.Comparison;
@@ -154,6 +156,7 @@ final class DumpPrinterTest {
         List.of(
             retried,
             new Command.Authenticated(user, retried),
+            new Command.Labeled(new ChangeLabel(new ChangeId(TIME, 7), "why"), null, PUT),
             new Command.Compact(5),
             new Command.BumpRevision(6),
             new Command.SetStoreId(-2),

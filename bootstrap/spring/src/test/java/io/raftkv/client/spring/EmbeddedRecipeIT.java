@@ -19,7 +19,7 @@ import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.ContextConfiguration;
 
 /** The manual's recipe for a test of Spring Boot with an embedded server. */
-final class EmbeddedRecipeTest {
+final class EmbeddedRecipeIT {
   @Nested
   @ContextConfiguration(classes = StarterTest.Application.class)
   @ExtendWith(RaftKvExtension.class)
@@ -48,7 +48,7 @@ final class EmbeddedRecipeTest {
     String manual = Files.readString(Path.of("../../docs/spring.md"));
     String recipe = manual.substring(manual.indexOf("@ExtendWith"), manual.lastIndexOf("```"));
     String source =
-        Files.readString(Path.of("src/test/java/io/raftkv/client/spring/EmbeddedRecipeTest.java"));
+        Files.readString(Path.of("src/test/java/io/raftkv/client/spring/EmbeddedRecipeIT.java"));
     assertTrue(source.replaceAll("\\s", "").contains(recipe.replaceAll("\\s", "")), recipe);
   }
 }
