@@ -1,4 +1,4 @@
-/** The readers of configuration files, for the imports of kvcli and the console. */
+/** The readers and the writer of configuration files, for kvcli and the console. */
 @org.jspecify.annotations.NullMarked
 module io.raftkv.formats {
   requires static transitive org.jspecify;

@@ -2,7 +2,10 @@ package io.raftkv.formats;
 
 import java.util.List;
 
-/** The result of reading a configuration file. Values stay as they were typed. */
+/**
+ * The result of reading a configuration file. Values stay as they were typed, except in {@link
+ * Format#SPRING} and in YAML with documents for profiles.
+ */
 public sealed interface ConfigurationFile {
   /**
    * The entries of a sound file, in its order.
@@ -26,7 +29,7 @@ public sealed interface ConfigurationFile {
       switch (format) {
         case PROPERTIES -> PropertiesReader.read(text, entries);
         case ENV -> new EnvReader(text, entries).read();
-        case YAML -> new YamlReader(entries).read(text);
+        case YAML, SPRING -> new YamlReader(entries, format == Format.SPRING).read(text);
         case JSON -> JsonReader.read(text, entries);
         case EXPORT -> throw new IllegalArgumentException("an export is read line by line");
       }

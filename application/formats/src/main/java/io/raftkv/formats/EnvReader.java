@@ -4,15 +4,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads a {@code .env} file with the quotes of Docker Compose, and replaces no variables.
- * dotenv-java 3.2 changes values: it cuts {@code pa#ss} to {@code pa}, keeps single quotes, and
- * drops all keys after an open quote. It also refuses {@code export}, and names no line.
+ * Reads a {@code .env} file with the quotes of Docker Compose and the backticks of dotenv, and
+ * replaces no variables. dotenv-java 3.2 changes values: it cuts {@code pa#ss} to {@code pa}, keeps
+ * single quotes, and drops all keys after an open quote. It also refuses {@code export}, and names
+ * no line.
  */
 final class EnvReader {
   private static final Pattern LINE_END = Pattern.compile("[ \\t]*+(#[^\\n]*+)?(\\n|\\z)");
   private static final Pattern NAME =
       Pattern.compile("[ \\t]*+(?:export[ \\t]++(?!=))?([^\\s=#'\"]++)[ \\t]*+=");
-  private static final Pattern QUOTE = Pattern.compile("[ \\t]*+(['\"])");
+  private static final Pattern BARE_NAME =
+      Pattern.compile("[ \\t]*+(?:export[ \\t]++)?[A-Za-z_][A-Za-z0-9_]*+" + LINE_END);
+  private static final Pattern QUOTE =
+      Pattern.compile("[ \\t]*+(['\"]|`(?=[^`]*+`[ \\t]*+(?:#|\\n|\\z)))");
   private static final Pattern REST_OF_LINE = Pattern.compile("([^\\n]*+)\\n?");
   private static final Pattern COMMENT = Pattern.compile("[ \\t]#");
 
@@ -32,6 +36,11 @@ final class EnvReader {
     while (at < text.length()) {
       int first = line;
       if (take(LINE_END)) {
+        continue;
+      }
+      if (take(BARE_NAME)) {
+        entries.lose(
+            "names without = are left out, since they take their values from the environment");
         continue;
       }
       if (!take(NAME)) {

@@ -12,6 +12,8 @@ public enum Format {
   PROPERTIES,
   ENV,
   YAML,
+  /** YAML as Spring Boot reads it: with documents, and with numbers and booleans resolved. */
+  SPRING,
   /** An object, an array of keys and values, or the JSON of Consul or etcdctl. */
   JSON;
 

@@ -3,25 +3,56 @@ package io.raftkv.formats;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Properties;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Reads Java's properties. The JDK gets one property at a time, since it counts no lines. */
 final class PropertiesReader {
-  private static final Pattern COMMENT = Pattern.compile("[ \\t\\f]*[#!]");
+  private static final Pattern COMMENT = Pattern.compile("[ \\t\\f]*([#!]).*", Pattern.DOTALL);
+  private static final Pattern SEPARATOR = Pattern.compile("([#!])---[ \\t\\f]*");
+
+  /** The memory of a property besides its text. */
+  private static final int PROPERTY_BYTES = 100;
+
+  private record Property(int line, int document, String key, String value) {}
 
   private PropertiesReader() {}
 
   static void read(String text, Entries entries) throws BadLine {
+    List<Property> all = properties(text, entries);
+    boolean hasDocuments = all.stream().anyMatch(each -> SpringDocuments.isCondition(each.key));
+    for (Property each : all) {
+      if (each.document > 0 && !hasDocuments) {
+        entries.lose("the documents that Spring separates by #--- are imported as one");
+      }
+      String path = hasDocuments ? SpringDocuments.path(each.document) : "";
+      entries.add(
+          each.line,
+          path.isEmpty() ? each.key : entries.below(each.line, path, each.key),
+          each.value);
+    }
+  }
+
+  private static List<Property> properties(String text, Entries entries) throws BadLine {
+    List<Property> all = new ArrayList<>();
     Iterator<String> lines = text.lines().iterator();
+    int document = 0;
+    String comment = ""; // the sign of the comment that has come since the last property
     for (int number = 1; lines.hasNext(); number++) {
       int first = number;
       String line = lines.next();
-      if (line.equals("#---") || line.equals("!---")) {
-        entries.lose("the documents that Spring separates by #--- are imported as one");
+      Matcher separator = SEPARATOR.matcher(line);
+      if (separator.matches() && !separator.group(1).equals(comment)) {
+        document = all.isEmpty() ? 0 : all.getLast().document + 1;
+        continue;
       }
-      if (COMMENT.matcher(line).lookingAt()) {
+      Matcher sign = COMMENT.matcher(line);
+      if (sign.matches()) {
+        comment = sign.group(1);
         continue;
       }
       StringBuilder property = new StringBuilder(line);
@@ -31,9 +62,12 @@ final class PropertiesReader {
       }
       Properties parsed = parse(first, property.toString());
       for (String key : parsed.stringPropertyNames()) {
-        entries.add(first, key, parsed.getProperty(key, ""));
+        entries.count(first, PROPERTY_BYTES);
+        all.add(new Property(first, document, key, parsed.getProperty(key, "")));
+        comment = "";
       }
     }
+    return all;
   }
 
   private static boolean isContinued(String line) {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.Mark;
@@ -21,7 +22,7 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.reader.ReaderException;
 
-/** Reads YAML from its nodes, so that no scalar becomes a number or a boolean. */
+/** Reads YAML from its nodes, so that a scalar becomes a number or a boolean only for Spring. */
 final class YamlReader {
   /** The memory of one of SnakeYAML's nodes, with its marks. */
   private static final int NODE_BYTES = 250;
@@ -31,9 +32,11 @@ final class YamlReader {
 
   private final Entries entries;
   private int parsedLine = 1;
+  private @Nullable SpringScalars spring;
 
-  YamlReader(Entries entries) {
+  YamlReader(Entries entries, boolean isOfSpring) {
     this.entries = entries;
+    this.spring = isOfSpring ? new SpringScalars() : null;
   }
 
   void read(String text) throws BadLine {
@@ -70,22 +73,40 @@ final class YamlReader {
     }
   }
 
-  private void readDocuments(Iterable<Node> documents) throws BadLine {
-    boolean isFirst = true;
-    for (Node document : documents) {
-      int line = line(document.getStartMark());
-      if (document.getTag().equals(Tag.NULL)) {
-        continue;
+  private void readDocuments(Iterable<Node> nodes) throws BadLine {
+    List<MappingNode> documents = new ArrayList<>();
+    for (Node document : nodes) {
+      if (document instanceof MappingNode mapping) {
+        documents.add(mapping);
+      } else if (!document.getTag().equals(Tag.NULL)) {
+        throw new BadLine(
+            line(document.getStartMark()), "the document is not a mapping of names to values");
       }
-      if (!isFirst) {
-        throw new BadLine(line, "a second document begins; import each from a file of its own");
-      }
-      if (!(document instanceof MappingNode)) {
-        throw new BadLine(line, "the document is not a mapping of names to values");
-      }
-      add(line, "", document, 0);
-      isFirst = false;
     }
+    for (int i = 0; spring == null && documents.size() > 1; i++) {
+      if (i == documents.size()) {
+        throw new BadLine(
+            line(documents.get(1).getStartMark()),
+            "a second document begins; import each from a file of its own, or with kvcli import --format spring");
+      }
+      spring = hasCondition("", documents.get(i), 0) ? new SpringScalars() : null;
+    }
+    for (int i = 0; i < documents.size(); i++) {
+      add(line(documents.get(i).getStartMark()), SpringDocuments.path(i), documents.get(i), 0);
+    }
+  }
+
+  private boolean hasCondition(String path, MappingNode mapping, int depth) throws BadLine {
+    for (NodeTuple member : members(mapping, depth)) {
+      String key = path + name(member);
+      if (SpringDocuments.isCondition(key)
+          || (key.startsWith("spring")
+              && member.getValueNode() instanceof MappingNode inner
+              && hasCondition(key + "/", inner, depth + 1))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private void add(int line, String path, Node node, int depth) throws BadLine {
@@ -99,6 +120,9 @@ final class YamlReader {
         add(at, entries.below(at, path, name(member)), member.getValueNode(), depth + 1);
       }
     } else if (node instanceof SequenceNode list) {
+      if (spring != null && list.getValue().isEmpty()) {
+        entries.add(line, path, ""); // this hides the elements of an earlier document
+      }
       int index = 0;
       for (Node element : list.getValue()) {
         int at = line(element.getStartMark());
@@ -108,7 +132,7 @@ final class YamlReader {
       byte[] value = Entries.base64(line, scalar.getValue().replaceAll("\\s", ""));
       entries.add(line, Entries.utf8(line, path), value);
     } else if (node instanceof ScalarNode scalar) {
-      entries.add(line, path, scalar.getValue());
+      entries.add(line, path, spring == null ? scalar.getValue() : spring.value(line, scalar));
     }
   }
 
@@ -142,9 +166,9 @@ final class YamlReader {
     return members;
   }
 
-  private static String name(NodeTuple member) throws BadLine {
+  private String name(NodeTuple member) throws BadLine {
     if (member.getKeyNode() instanceof ScalarNode name) {
-      return name.getValue();
+      return spring == null ? name.getValue() : spring.name(line(name.getStartMark()), name);
     }
     throw new BadLine(
         line(member.getKeyNode().getStartMark()), "a name is no text; quote a value such as {{x}}");

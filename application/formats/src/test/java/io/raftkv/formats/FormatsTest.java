@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Random;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -195,6 +196,30 @@ final class FormatsTest {
     var refused =
         assertInstanceOf(ConfigurationFile.Refused.class, read(format, text.replace(';', '\n')));
     assertTrue(refused.line() == line && refused.reason().contains(reason), refused::toString);
+  }
+
+  private static String pairs(Format format, String text) {
+    var read =
+        assertInstanceOf(ConfigurationFile.Read.class, read(format, text.replace(';', '\n')));
+    return read.entries().stream()
+        .map(each -> new String(each.key(), UTF_8) + "=" + new String(each.value(), UTF_8))
+        .collect(Collectors.joining(" "));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '\0',
+      textBlock =
+          """
+          ENV        | A=`it's "b"`;BARE;export TOO # c;C=`x | A=it's "b" C=`x
+          PROPERTIES | a=1;#---;b=2 | a=1 b=2
+          PROPERTIES | a=1;#---;spring.config.activate.on-profile=p;a=2 | a=1 #1/spring.config.activate.on-profile=p #1/a=2
+          YAML       | a: on;---;spring.config:;  activate.on-profile: p | a=true #1/spring.config/activate.on-profile=p
+          SPRING     | a: 0x1F;b: ~;c: [];d: 1.50;---;"[/x]": 'no' | a=31 b= c= d=1.5 #1/[/x]=no
+          """)
+  void readsDocumentsAndQuotes(Format format, String text, String expected) {
+    assertEquals(expected, pairs(format, text));
   }
 
   @Test
