@@ -5,7 +5,12 @@ import io.raftkv.client.WatchListener;
 import io.raftkv.client.WatchQuery;
 import io.raftkv.client.WatchSignal;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -15,6 +20,7 @@ import org.apache.commons.logging.LogFactory;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 import org.springframework.util.ClassUtils;
@@ -34,7 +40,7 @@ final class ImportRefresher implements ApplicationListener<ApplicationReadyEvent
   private static final long RETRY_MILLIS = 5_000;
 
   private final ConfigurableApplicationContext context;
-  private final List<RaftKvClient> clients = new ArrayList<>(); // guarded by this
+  private final List<Follower> followers = new CopyOnWriteArrayList<>();
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(
           task -> {
@@ -56,30 +62,80 @@ final class ImportRefresher implements ApplicationListener<ApplicationReadyEvent
     if (!context.equals(ready.getApplicationContext()) || thread.isShutdown()) {
       return;
     }
+    Set<PrefixImport.Prefix> prefixes = new HashSet<>();
     for (PropertySource<?> any : sources()) {
-      if (any instanceof PrefixImport.Source source) {
-        RaftKvClient client = source.store().clientBuilder().build();
-        clients.add(client);
-        WatchQuery query = WatchQuery.prefix(source.keyPrefix()).restarting();
-        client.watch(query, new Follower(source.getName(), client), thread);
+      if (any instanceof ImportedProperties source && prefixes.add(source.prefix())) {
+        Follower follower = new Follower(source.prefix());
+        followers.add(follower);
+        follower.watch();
       }
     }
   }
 
+  /** Returns why imports do not follow their keys, so that their properties may be outdated. */
+  List<String> failures() {
+    return followers.stream()
+        .filter(Follower::isInUse)
+        .map(Follower::failure)
+        .filter(text -> !text.isEmpty())
+        .toList();
+  }
+
+  /** Returns what else is amiss with the imports. */
+  List<String> warnings() {
+    return followers.stream()
+        .map(each -> each.isInUse() ? each.warning : each.failure())
+        .filter(text -> !text.isEmpty())
+        .toList();
+  }
+
   /** The watch of one import. */
   private final class Follower implements WatchListener {
+    private final PrefixImport.Prefix prefix;
     private final String name;
     private final RaftKvClient client;
     private final AtomicBoolean isDue = new AtomicBoolean();
+    private volatile String watchFailure = "";
+    private volatile String readFailure = "";
+    private volatile String warning = "";
 
-    Follower(String name, RaftKvClient client) {
-      this.name = name;
-      this.client = client;
+    Follower(PrefixImport.Prefix prefix) {
+      this.prefix = prefix;
+      this.name = prefix.sourceName(0);
+      this.client = prefix.store().clientBuilder().build();
+      if (!isInUse()) {
+        readFailure = name + " could not be read yet";
+      }
+    }
+
+    /** Returns false for an optional import that has never been read. */
+    boolean isInUse() {
+      return sources().contains(name);
+    }
+
+    String failure() {
+      return watchFailure.isEmpty() ? readFailure : watchFailure;
+    }
+
+    /** The client resumes a watch after an outage. It ends one that the server refuses. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the tasks report their own failures
+    void watch() {
+      client
+          .watch(WatchQuery.prefix(prefix.text()).restarting(), this, thread)
+          .done()
+          .whenComplete(
+              (end, failure) -> {
+                if (failure != null && !thread.isShutdown()) {
+                  watchFailure = name + " is not followed: " + failure.getMessage();
+                  thread.schedule(this::watch, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+                }
+              });
     }
 
     /** Keys may have changed between the import and the watch. */
     @Override
     public void opened(WatchSignal.Opened opened) {
+      watchFailure = "";
       compareAfter(GATHER_MILLIS);
     }
 
@@ -93,6 +149,11 @@ final class ImportRefresher implements ApplicationListener<ApplicationReadyEvent
       compareAfter(GATHER_MILLIS);
     }
 
+    @Override
+    public void compacted(WatchSignal.Compacted compacted) {
+      compareAfter(GATHER_MILLIS);
+    }
+
     @SuppressWarnings("FutureReturnValueIgnored") // the task reports its own failure
     private void compareAfter(long millis) {
       if (!thread.isShutdown() && !isDue.getAndSet(true)) {
@@ -103,19 +164,57 @@ final class ImportRefresher implements ApplicationListener<ApplicationReadyEvent
     private void compare() {
       isDue.set(false);
       try {
-        if (sources().get(name) instanceof PrefixImport.Source known) {
-          PrefixImport.Source now = known.readAgain(client);
-          if (now.getSource().isEmpty()) {
-            LOG.warn(name + " has no keys any more; keeping its properties");
-          } else if (!now.getSource().equals(known.getSource()) && !refreshBySpringCloud()) {
-            sources().replace(name, now);
-          }
+        List<String> doubts = new ArrayList<>();
+        List<ImportedProperties> now = ImportedProperties.read(prefix, client, doubts::add);
+        if (!prefix.isOptional() && now.stream().allMatch(each -> each.getSource().isEmpty())) {
+          doubts.add(name + " has no keys any more; keeping its properties");
+        } else {
+          update(now.stream().filter(each -> each.isActive(context.getEnvironment())).toList());
         }
+        String text = String.join("; ", doubts);
+        if (!text.isEmpty() && !text.equals(warning)) {
+          LOG.warn(text);
+        }
+        warning = text;
+        readFailure = "";
       } catch (ReflectiveOperationException | RuntimeException e) {
         if (!thread.isShutdown()) {
-          LOG.warn("the properties of " + name + " could not be refreshed; trying again", e);
+          readFailure =
+              "the properties of "
+                  + name
+                  + " could not be refreshed: "
+                  + NestedExceptionUtils.getMostSpecificCause(e).getMessage();
+          LOG.warn(readFailure + "; trying again", e);
           compareAfter(RETRY_MILLIS);
         }
+      }
+    }
+
+    private void update(List<ImportedProperties> documents) throws ReflectiveOperationException {
+      Map<String, Object> wanted = new HashMap<>();
+      documents.forEach(each -> wanted.put(each.getName(), each.getSource()));
+      Map<String, Object> known = new HashMap<>();
+      for (PropertySource<?> any : sources()) {
+        if (any instanceof ImportedProperties source && source.prefix().equals(prefix)) {
+          known.put(source.getName(), source.getSource());
+        }
+      }
+      if (wanted.equals(known) && readFailure.isEmpty()) {
+        return;
+      }
+      // Spring Cloud replaces sources, but removes none, and may put a new one in the wrong place.
+      String below = isInUse() ? name : prefix.unreadName();
+      for (ImportedProperties each : documents) {
+        if (!sources().contains(each.getName())) {
+          sources().addBefore(below, new ImportedProperties(each.getName(), prefix));
+        }
+        below = each.getName();
+      }
+      known.keySet().stream()
+          .filter(other -> !wanted.containsKey(other))
+          .forEach(sources()::remove);
+      if (!refreshBySpringCloud()) {
+        documents.forEach(each -> sources().replace(each.getName(), each));
       }
     }
   }
@@ -135,7 +234,8 @@ final class ImportRefresher implements ApplicationListener<ApplicationReadyEvent
 
   @Override
   public synchronized void close() {
-    clients.forEach(RaftKvClient::close);
+    thread.shutdown();
+    followers.forEach(follower -> follower.client.close());
     thread.shutdownNow();
   }
 }

@@ -1,12 +1,8 @@
 package io.raftkv.client.spring;
 
-import io.raftkv.client.Entry;
 import io.raftkv.client.RaftKvClient;
 import io.raftkv.client.RaftKvException;
-import io.raftkv.client.RangeQuery;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.apache.commons.logging.Log;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigData;
@@ -19,11 +15,10 @@ import org.springframework.boot.context.config.ConfigDataResource;
 import org.springframework.boot.context.config.ConfigDataResourceNotFoundException;
 import org.springframework.boot.context.config.Profiles;
 import org.springframework.boot.logging.DeferredLogFactory;
-import org.springframework.core.env.MapPropertySource;
 
 /**
  * The handler of {@code spring.config.import=raftkv:PREFIX}. It reads the keys with the prefix, and
- * makes each a property: the rest of the key, with dots for slashes.
+ * makes each a property.
  */
 final class PrefixImport
     implements ConfigDataLocationResolver<PrefixImport.Prefix>,
@@ -39,13 +34,40 @@ final class PrefixImport
   static final class Prefix extends ConfigDataResource {
     private final String text;
     private final boolean optional;
+    private final boolean isDisabled;
     private final RaftKvProperties store;
 
-    Prefix(String text, boolean optional, RaftKvProperties store) {
+    Prefix(String text, boolean optional, boolean isDisabled, RaftKvProperties store) {
       super(optional);
+      this.isDisabled = isDisabled;
       this.text = text;
       this.optional = optional;
       this.store = store;
+    }
+
+    String text() {
+      return text;
+    }
+
+    boolean isOptional() {
+      return optional;
+    }
+
+    RaftKvProperties store() {
+      return store;
+    }
+
+    /** Returns the name of a document's property source. The first document has the number 0. */
+    String sourceName(int document) {
+      return SCHEME + text + (document == 0 ? "" : "#" + document);
+    }
+
+    /**
+     * Returns the name of the source that stands for keys that could not be read. Under the usual
+     * name, a refresh by Spring Cloud during an outage would remove the properties.
+     */
+    String unreadName() {
+      return sourceName(0) + "#unread";
     }
 
     @Override
@@ -63,37 +85,6 @@ final class PrefixImport
     @Override
     public String toString() {
       return "the prefix " + text + " of " + store;
-    }
-  }
-
-  /** The properties of a prefix at one moment. */
-  static final class Source extends MapPropertySource {
-    private final Prefix prefix;
-
-    private Source(Prefix prefix, Map<String, Object> properties) {
-      super(SCHEME + prefix.text, properties);
-      this.prefix = prefix;
-    }
-
-    private static Source read(Prefix prefix, RaftKvClient client) {
-      Map<String, Object> properties = new LinkedHashMap<>();
-      for (Entry entry : client.stream(RangeQuery.prefix(prefix.text)).toList()) {
-        properties.put(
-            entry.key().utf8().substring(prefix.text.length()).replace('/', '.'), entry.utf8());
-      }
-      return new Source(prefix, properties);
-    }
-
-    Source readAgain(RaftKvClient client) {
-      return read(prefix, client);
-    }
-
-    String keyPrefix() {
-      return prefix.text;
-    }
-
-    RaftKvProperties store() {
-      return prefix.store;
     }
   }
 
@@ -118,24 +109,29 @@ final class PrefixImport
     String prefix = given.matches("(.*[/.:])?") ? given : given + "/";
     RaftKvProperties store =
         context.getBinder().bindOrCreate(RaftKvProperties.PREFIX, RaftKvProperties.class);
-    return List.of(new Prefix(prefix, location.isOptional(), store));
+    boolean isEnabled =
+        context.getBinder().bind("raftkv.import.enabled", Boolean.class).orElse(true);
+    return List.of(new Prefix(prefix, location.isOptional(), !isEnabled, store));
   }
 
   @Override
   public ConfigData load(ConfigDataLoaderContext context, Prefix prefix) {
-    Source source;
+    if (prefix.isDisabled) {
+      return ConfigData.EMPTY;
+    }
+    List<ImportedProperties> documents;
     try (RaftKvClient client = prefix.store.clientBuilder().build()) {
-      source = Source.read(prefix, client);
+      documents = ImportedProperties.read(prefix, client, log::warn);
     } catch (RaftKvException e) {
       if (!prefix.optional) {
         throw new IllegalStateException("cannot import " + prefix + ": " + e.getMessage(), e);
       }
       log.warn("starting without " + prefix + ": " + e.getMessage());
-      throw new ConfigDataResourceNotFoundException(prefix, e);
+      return new ConfigData(List.of(new ImportedProperties(prefix.unreadName(), prefix)));
     }
-    if (source.getSource().isEmpty()) {
+    if (!prefix.optional && documents.stream().allMatch(each -> each.getSource().isEmpty())) {
       throw new ConfigDataResourceNotFoundException(prefix);
     }
-    return new ConfigData(List.of(source));
+    return new ConfigData(documents);
   }
 }

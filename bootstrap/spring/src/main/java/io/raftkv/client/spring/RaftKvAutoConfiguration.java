@@ -81,9 +81,9 @@ public final class RaftKvAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean(name = "raftkvHealthIndicator")
     org.springframework.boot.actuate.health.HealthIndicator raftkvHealthIndicator(
-        List<RaftKvClient> clients) {
+        List<RaftKvClient> clients, ObjectProvider<ImportRefresher> imports) {
       return () -> {
-        StoreHealth health = StoreHealth.of(clients);
+        StoreHealth health = StoreHealth.of(clients, imports.getIfAvailable());
         return org.springframework.boot.actuate.health.Health.status(health.status())
             .withDetails(health.details())
             .build();
@@ -98,9 +98,9 @@ public final class RaftKvAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean(name = "raftkvHealthIndicator")
     org.springframework.boot.health.contributor.HealthIndicator raftkvHealthIndicator(
-        List<RaftKvClient> clients) {
+        List<RaftKvClient> clients, ObjectProvider<ImportRefresher> imports) {
       return () -> {
-        StoreHealth health = StoreHealth.of(clients);
+        StoreHealth health = StoreHealth.of(clients, imports.getIfAvailable());
         return org.springframework.boot.health.contributor.Health.status(health.status())
             .withDetails(health.details())
             .build();

@@ -5,8 +5,11 @@ import io.raftkv.client.NodeStatus;
 import io.raftkv.client.RaftKvClient;
 import io.raftkv.client.RaftKvException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The result of a health check, in the words of Actuator. */
 record StoreHealth(String status, Map<String, ?> details) {
@@ -14,11 +17,26 @@ record StoreHealth(String status, Map<String, ?> details) {
   private static final String DOWN = "DOWN";
   private static final Duration DEADLINE = Duration.ofSeconds(3);
 
-  /** Returns the health of the first client that is down, or else of the first client. Blocks. */
-  static StoreHealth of(List<RaftKvClient> clients) {
+  /**
+   * Returns the health of the first client that is down, or else of the first client, together with
+   * that of the imports. Blocks.
+   */
+  static StoreHealth of(List<RaftKvClient> clients, @Nullable ImportRefresher imports) {
     List<StoreHealth> all =
         clients.stream().map(client -> check(client.withDeadline(DEADLINE))).toList();
-    return all.stream().filter(one -> one.status.equals(DOWN)).findFirst().orElse(all.get(0));
+    StoreHealth worst =
+        all.stream().filter(one -> one.status.equals(DOWN)).findFirst().orElse(all.get(0));
+    List<String> failures = imports == null ? List.of() : imports.failures();
+    List<String> warnings = new ArrayList<>(imports == null ? List.of() : imports.warnings());
+    clients.forEach(client -> warnings.addAll(client.recentLosses()));
+    Map<String, Object> details = new LinkedHashMap<>(worst.details);
+    if (!failures.isEmpty()) {
+      details.put("imports", failures);
+    }
+    if (!warnings.isEmpty()) {
+      details.put("warnings", warnings);
+    }
+    return new StoreHealth(failures.isEmpty() ? worst.status : DOWN, details);
   }
 
   private static StoreHealth check(BlockingKv client) {

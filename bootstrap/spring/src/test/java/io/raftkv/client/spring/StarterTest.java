@@ -22,17 +22,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.DefaultBootstrapContext;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.actuate.health.Status;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.context.config.ConfigDataResourceNotFoundException;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -206,10 +208,8 @@ final class StarterTest {
                         "raftkv.api-key",
                         "secret")))
             .bindOrCreate(RaftKvProperties.PREFIX, RaftKvProperties.class);
-    PrefixImport.Prefix prefix = new PrefixImport.Prefix("app/", true, away);
-    assertThrows(
-        ConfigDataResourceNotFoundException.class,
-        () -> new PrefixImport(target -> log).load(DefaultBootstrapContext::new, prefix));
+    PrefixImport.Prefix prefix = new PrefixImport.Prefix("app/", true, false, away);
+    new PrefixImport(target -> log).load(DefaultBootstrapContext::new, prefix);
     assertLinesMatch(
         List.of("starting without the prefix app/ of RaftKV at .*in-process:none.*: .+"), warnings);
     assertFalse(warnings.toString().contains("secret"));
@@ -252,6 +252,65 @@ final class StarterTest {
     try (var context = start("raftkv.refresh=false")) {
       assertFalse(context.containsBean("raftKvImportRefresher"));
     }
+  }
+
+  private void delete(String prefix) {
+    try (RaftKvClient client = store.clientBuilder().build()) {
+      client.deletePrefix(prefix);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {Application.class, CloudApplication.class})
+  void optionalPrefixesAndProfileDocumentsComeAndGo(Class<?> application) throws IOException {
+    put("app/colour", "blue");
+    try (var context =
+        start(
+            application,
+            "spring.profiles.active=prod",
+            "spring.config.import=raftkv:app/,optional:raftkv:today/")) {
+      Consumer<String> becomes =
+          colour -> await(() -> colour.equals(context.getEnvironment().getProperty("colour")));
+      put("app/#1/spring/config/activate/on-profile", "prod | test");
+      put("app/#1/colour", "gold");
+      put("app/#2/spring.config.activate.on-profile", "!prod");
+      put("app/#2/colour", "grey");
+      becomes.accept("gold");
+      put("today/colour", "red");
+      becomes.accept("red");
+      delete("today/");
+      becomes.accept("gold");
+      delete("app/#1/");
+      becomes.accept("blue");
+    }
+  }
+
+  @Test
+  void healthTellsOfAnEmptiedPrefixAndOfTwoKeysForOneProperty() throws IOException {
+    put("app/shop/colour", "blue");
+    try (var context = start("spring.config.import=raftkv:app/")) {
+      HealthIndicator indicator = context.getBean(HealthIndicator.class);
+      put("app/shop.colour", "red");
+      await(() -> indicator.health().toString().contains("are one property"));
+      delete("app/");
+      await(() -> indicator.health().toString().contains("has no keys any more"));
+      assertEquals("blue", context.getEnvironment().getProperty("shop.colour"));
+      assertEquals(Status.UP, indicator.health().getStatus());
+      put("app/#1/spring.config.activate.on-profile", "(");
+      await(() -> indicator.health().getStatus().equals(Status.DOWN));
+      put("app/#1/spring.config.activate.on-profile", "prod");
+      await(() -> indicator.health().getStatus().equals(Status.UP));
+    }
+  }
+
+  @Test
+  void namesWithDotsForAllSlashesStillWorkAndATestCanSwitchTheImportOff() throws IOException {
+    put("app/admins/0", "ann");
+    try (var context = start("spring.config.import=raftkv:app/")) {
+      assertEquals(
+          "ann ann", context.getEnvironment().resolvePlaceholders("${admins.0} ${admins[0]}"));
+    }
+    start("spring.config.import=raftkv:none/", "raftkv.import.enabled=false").close();
   }
 
   @Test
