@@ -39,6 +39,7 @@ public final class ChangeDiff {
   private final ChangeSelection selection;
   private final List<Difference> found = new ArrayList<>();
   private final Set<ChangeId> partly = new HashSet<>();
+  private boolean isAsWritten;
   private boolean isIncomplete;
   private long bytes;
   private int reads;
@@ -84,6 +85,14 @@ public final class ChangeDiff {
     this.worker = worker;
     this.range = range;
     this.selection = selection;
+  }
+
+  /**
+   * Sets whether the page has all that the changes did, whatever has happened to the keys since.
+   */
+  public ChangeDiff asWritten(boolean wanted) {
+    isAsWritten = wanted;
+    return this;
   }
 
   /** Returns the page that begins at the cursor. Call this once. */
@@ -159,7 +168,7 @@ public final class ChangeDiff {
         .thenCompose(
             why ->
                 why == null
-                    ? new PresentKeys(store, worker).compare(net.keys(), differences)
+                    ? compare(net.keys(), differences)
                     : CompletableFuture.<@Nullable ReadFailure>completedFuture(why))
         .thenCompose(
             why -> {
@@ -178,6 +187,20 @@ public final class ChangeDiff {
               }
               return selection.isSingle() ? end(null) : page(Cursor.after(at.revision()));
             });
+  }
+
+  private CompletableFuture<@Nullable ReadFailure> compare(
+      NavigableMap<Key, Net> keys, List<Difference> differences) {
+    if (!isAsWritten) {
+      return new PresentKeys(store, worker).compare(keys, differences);
+    }
+    keys.forEach(
+        (key, net) -> {
+          if (net.before() != null || net.after() != null) {
+            differences.add(new Difference(key, net.before(), net.after(), null));
+          }
+        });
+    return CompletableFuture.completedFuture(null);
   }
 
   /** Returns false if the page has no room for the differences. */

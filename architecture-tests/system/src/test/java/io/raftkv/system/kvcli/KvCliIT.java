@@ -83,7 +83,7 @@ final class KvCliIT {
     String file = folder.resolve("all.jsonl").toString();
     assertEquals(0, cli("put", "a/b", "--file", zeros).code());
     assertEquals(0, cli("export", file).code());
-    assertEquals(new Ended(0, "Imported 1 keys from '" + file + "'\n", ""), cli("import", file));
+    assertEquals(new Ended(0, "Imported 1 key from '" + file + "'\n", ""), cli("import", file));
   }
 
   @Test

@@ -171,7 +171,8 @@ public final class KvCli {
                 "1:the server refused the request, or the command failed",
                 "2:bad command line, or a bad file that it names",
                 "3:no server answered",
-                "4:not authorised"));
+                "4:not authorised",
+                "5:import --dry-run --exit-code has found differences"));
     CommandLine root = new CommandLine(spec);
     Subcommands.arrangeHelp(root);
     return root;

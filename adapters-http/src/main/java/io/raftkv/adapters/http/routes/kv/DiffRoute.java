@@ -54,6 +54,7 @@ final class DiffRoute {
             "change",
             "values",
             "new_values",
+            "as_written",
             "keep_created",
             ValueEncoding.PARAMETER,
             "cursor");
@@ -120,7 +121,10 @@ final class DiffRoute {
     call.awaitOnWorker(
         call.reservation()
             .read(
-                () -> new ChangeDiff(call.store(), call.worker(), all, selection).page(from),
+                () ->
+                    new ChangeDiff(call.store(), call.worker(), all, selection)
+                        .asWritten(query.flag("as_written"))
+                        .page(from),
                 reply -> reply instanceof ChangeDiff.Page page ? Page.of(page, shown).bytes() : 0),
         granted -> {
           switch (LongResponses.granted(granted)) {

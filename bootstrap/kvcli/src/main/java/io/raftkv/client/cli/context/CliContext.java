@@ -5,6 +5,7 @@ import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.io.PlainJson;
 import io.raftkv.client.cli.io.TerminalText;
 import io.raftkv.client.cli.transport.ChangeFeed;
+import io.raftkv.client.cli.transport.CommandChange;
 import io.raftkv.client.cli.transport.HttpTransport;
 import io.raftkv.client.cli.transport.KeyEncoding;
 import io.raftkv.client.cli.transport.KvTransport;
@@ -162,6 +163,16 @@ public final class CliContext {
   /** Returns access to keys, with the servers and the protocol that the options name. */
   public KvTransport keys(KeyEncoding encoding) {
     return connection.keys(encoding);
+  }
+
+  /** Returns the change of a command that may write with several requests. */
+  public CommandChange changeInSteps(String message) {
+    return new CommandChange(null, message, this::hint);
+  }
+
+  /** Returns the change of a command that writes with one request. */
+  public CommandChange change(String message) {
+    return message.isEmpty() ? CommandChange.NONE : changeInSteps(message);
   }
 
   /** Returns a feed of changes, with the servers and the protocol that the options name. */

@@ -1,5 +1,6 @@
 package io.raftkv.client.cli.context;
 
+import io.raftkv.client.cli.transport.CommandChange;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -80,7 +81,7 @@ public final class CommandModel {
       @Nullable List<String> candidates) {
     Binding binding = new Binding(value, setter);
     spec.addOption(
-        OptionSpec.builder(name)
+        OptionSpec.builder(name.split(", ", -1))
             .paramLabel(label)
             .type(type)
             .description(description)
@@ -161,5 +162,11 @@ public final class CommandModel {
       ((Consumer<T>) setter).accept(given);
       return before;
     }
+  }
+
+  /** Adds the option for the message of the command's change. */
+  public CommandModel message(Consumer<String> setter) {
+    String names = CommandChange.SHORT_OPTION + ", " + CommandChange.OPTION;
+    return option(names, "TEXT", String.class, "", setter, CommandChange.HELP);
   }
 }

@@ -1,6 +1,7 @@
 package io.raftkv.client.cli.context;
 
 import io.raftkv.client.cli.io.CliException;
+import io.raftkv.client.cli.transport.CommandChange;
 import io.raftkv.client.cli.transport.HttpReply;
 import io.raftkv.client.cli.transport.HttpTransport;
 import java.time.Duration;
@@ -16,12 +17,18 @@ public final class RetriedCalls implements AutoCloseable {
 
   private final CliContext cli;
   private HttpTransport server;
+  private CommandChange change = CommandChange.NONE;
   private @Nullable CliException outage;
   private long pauseMillis = PAUSE_FIRST_MILLIS;
 
   public RetriedCalls(CliContext cli) {
     this.cli = cli;
     this.server = cli.connect();
+  }
+
+  /** Makes the later writes of keys belong to a change. */
+  public void writing(CommandChange next) {
+    change = next;
   }
 
   /** Returns the longest time to wait for a response. */
@@ -35,7 +42,7 @@ public final class RetriedCalls implements AutoCloseable {
       if (outage != null) {
         backOff(outage);
       }
-      HttpReply reply = server.call(method, target, body);
+      HttpReply reply = server.writing(change).call(method, target, body);
       if (reply.isTemporaryFailure()) {
         reply.orFail();
       }

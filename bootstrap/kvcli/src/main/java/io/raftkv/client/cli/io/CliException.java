@@ -16,6 +16,9 @@ public class CliException extends RuntimeException {
   /** The exit code if the credentials do not allow the request. */
   public static final int NOT_AUTHORISED = 4;
 
+  /** The exit code of a dry run with {@code --exit-code} that has found differences. */
+  public static final int DIFFERENT = 5;
+
   private final int exitCode;
   private final String text;
 

@@ -106,6 +106,7 @@ public final class CallErrors {
     return method.equals("GET")
         || method.equals("HEAD")
         || target.equals("/auth/login")
+        || target.equals(CommandChange.TARGET)
         || target.startsWith("/admin/debug")
         || target.startsWith("/leases")
         || target.startsWith("/locks/");

@@ -1,5 +1,6 @@
 package io.raftkv.client.cli.transport;
 
+import io.raftkv.client.BlockingKv;
 import io.raftkv.client.ByteSequence;
 import io.raftkv.client.Conditional;
 import io.raftkv.client.Consistency;
@@ -32,6 +33,7 @@ public final class GrpcKeys implements KvTransport {
   private final GrpcErrors errors;
   private final KeyEncoding encoding;
   private @Nullable Instant at;
+  private CommandChange change = CommandChange.NONE;
 
   /** Creates access through a client, which {@link #close} closes as well. */
   public GrpcKeys(RaftKvClient client, GrpcErrors errors, KeyEncoding encoding) {
@@ -54,6 +56,16 @@ public final class GrpcKeys implements KvTransport {
 
   private static CliException notFound() {
     return new CliException(CliException.REFUSED, "key not found");
+  }
+
+  @Override
+  public KvTransport writing(CommandChange next) {
+    change = next;
+    return this;
+  }
+
+  private BlockingKv writer() {
+    return change.begin(client);
   }
 
   @Override
@@ -87,11 +99,13 @@ public final class GrpcKeys implements KvTransport {
     ByteSequence name = encoding.parse(key);
     ByteSequence bytes = ByteSequence.of(value);
     if (lease != null) {
-      var _ = call(() -> client.put(name, bytes, Long.parseUnsignedLong(lease, 16)));
+      var _ = call(() -> writer().put(name, bytes, Long.parseUnsignedLong(lease, 16)));
       return;
     }
     var _ =
-        call(() -> ttl == null ? client.put(name, bytes) : client.put(name, bytes, duration(ttl)));
+        call(
+            () ->
+                ttl == null ? writer().put(name, bytes) : writer().put(name, bytes, duration(ttl)));
   }
 
   private static Duration duration(String text) {
@@ -101,19 +115,22 @@ public final class GrpcKeys implements KvTransport {
 
   @Override
   public void delete(String key) {
-    var _ = call(() -> client.delete(encoding.parse(key)));
+    var _ = call(() -> writer().delete(encoding.parse(key)));
   }
 
   @Override
   public boolean deleteExisting(String key) {
-    return call(() -> client.deleteIf(encoding.parse(key), Precondition.exists()))
+    return call(() -> writer().deleteIf(encoding.parse(key), Precondition.exists()))
         instanceof Conditional.Applied;
   }
 
   @Override
   public DeletedRange deletePrefix(String prefix) {
     return call(
-        () -> prefix.isEmpty() ? client.deleteAll() : client.deletePrefix(encoding.parse(prefix)));
+        () ->
+            prefix.isEmpty()
+                ? writer().deleteAll()
+                : writer().deletePrefix(encoding.parse(prefix)));
   }
 
   @Override
@@ -147,7 +164,7 @@ public final class GrpcKeys implements KvTransport {
     }
     Precondition condition = expected == 0 ? Precondition.absent() : Precondition.version(expected);
     return switch (call(
-        () -> client.putIf(encoding.parse(key), ByteSequence.utf8(value), condition))) {
+        () -> writer().putIf(encoding.parse(key), ByteSequence.utf8(value), condition))) {
       case Conditional.Applied<Written>(Written written) -> written.version();
       case Conditional.NotMet<Written>(long current, long _) -> throw KvTransport.mismatch(current);
     };
@@ -167,8 +184,8 @@ public final class GrpcKeys implements KvTransport {
     boolean found =
         call(() ->
                 wanted.isZero()
-                    ? client.removeTimeToLive(encoding.parse(key))
-                    : client.setTimeToLive(encoding.parse(key), wanted))
+                    ? writer().removeTimeToLive(encoding.parse(key))
+                    : writer().setTimeToLive(encoding.parse(key), wanted))
             .isPresent();
     if (!found) {
       throw notFound();

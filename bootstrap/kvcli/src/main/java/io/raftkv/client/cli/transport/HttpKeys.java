@@ -45,6 +45,12 @@ public final class HttpKeys implements KvTransport {
   }
 
   @Override
+  public KvTransport writing(CommandChange change) {
+    server.writing(change);
+    return this;
+  }
+
+  @Override
   public void readAt(Instant time) {
     at = time;
   }

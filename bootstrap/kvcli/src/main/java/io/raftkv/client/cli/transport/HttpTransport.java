@@ -51,6 +51,7 @@ public final class HttpTransport implements AutoCloseable {
   private HttpClient http;
   private @Nullable URI current;
   private long currentSince;
+  private CommandChange change = CommandChange.NONE;
 
   /**
    * Creates calls that connect when they are first used.
@@ -110,12 +111,19 @@ public final class HttpTransport implements AutoCloseable {
   }
 
   HttpReply call(String method, String target, byte[] body, Map<String, String> extraHeaders) {
+    boolean isWrite = CommandChange.covers(method, target);
+    HttpReply refusal = isWrite ? change.begin(this) : null;
+    if (refusal != null) {
+      return refusal;
+    }
+    Map<String, String> label = isWrite ? change.headers() : Map.of();
     return callFirstReachable(
         method,
         target,
         body,
         (server, request) -> {
           extraHeaders.forEach(request::setHeader);
+          label.forEach(request::setHeader);
           return http.send(
               request.timeout(timeout).build(), HttpResponse.BodyHandlers.ofByteArray());
         });
@@ -216,6 +224,12 @@ public final class HttpTransport implements AutoCloseable {
             .timeout(timeout);
     headers.forEach(request::header);
     return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+  }
+
+  /** Makes the later writes of keys belong to a change, and returns this transport. */
+  public HttpTransport writing(CommandChange next) {
+    change = next;
+    return this;
   }
 
   /** Returns calls to one of the servers, ready or not. They end with this transport. */

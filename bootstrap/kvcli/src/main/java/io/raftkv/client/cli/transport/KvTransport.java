@@ -26,6 +26,9 @@ public interface KvTransport extends AutoCloseable {
     return Instant.now();
   }
 
+  /** Makes the later writes belong to a change, and returns this transport. */
+  KvTransport writing(CommandChange change);
+
   /** Makes later gets and lists read the keys as they were at this time. */
   void readAt(Instant time);
 

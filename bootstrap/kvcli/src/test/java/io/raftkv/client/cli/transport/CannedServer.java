@@ -102,7 +102,9 @@ public final class CannedServer implements AutoCloseable {
 
   /** Returns the requests that are no GET. */
   public List<String> writes() {
-    return requests().stream().filter(request -> !request.startsWith("GET ")).toList();
+    return requests().stream()
+        .filter(request -> !request.matches("(?s)(GET |POST /changes).*"))
+        .toList();
   }
 
   @Override

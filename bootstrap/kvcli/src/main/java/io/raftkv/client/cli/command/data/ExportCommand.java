@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.client.cli.context.CliContext;
 import io.raftkv.client.cli.io.AtomicFile;
 import io.raftkv.client.cli.io.CliException;
+import io.raftkv.client.cli.io.Counts;
+import io.raftkv.client.cli.io.Folders;
 import io.raftkv.client.cli.io.PlainJson;
 import io.raftkv.client.cli.migrate.Mirror;
 import io.raftkv.client.cli.migrate.etcd.EtcdAccess;
@@ -14,6 +16,7 @@ import io.raftkv.client.cli.transport.ChangeFeed;
 import io.raftkv.client.cli.transport.HttpReply;
 import io.raftkv.client.cli.transport.HttpTransport;
 import io.raftkv.client.cli.transport.SseWatch;
+import io.raftkv.formats.Format;
 import io.raftkv.terminal.TaskProgress;
 import io.raftkv.time.GoDuration;
 import java.io.BufferedOutputStream;
@@ -40,7 +43,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "export",
     description = {
-      "Writes keys and values to a file, one JSON object per line, or to a running etcd.",
+      "Writes keys and values to a file, or to a running etcd.",
+      "The file has one JSON object per line, unless it is YAML, JSON or .properties. Those have the keys without the prefix; import them with --prefix.",
       "All keys of a shard are as of one revision. Times to live are exported as the time that"
           + " is left. A key with a lease gets the lease's time to live. To copy the whole state for a new server, use kvcli backup.",
       "With --to-etcd, the command copies the keys and leases to etcd, follows the changes"
@@ -62,6 +66,13 @@ public final class ExportCommand implements Runnable {
 
   @Option(names = "--prefix", description = "only keys that begin with this text; default all keys")
   private String prefix = "";
+
+  @Option(
+      names = "--format",
+      paramLabel = "NAME",
+      description =
+          "export, yaml, json or properties; default: yaml or properties by FILE's ending, otherwise export")
+  private @Nullable String formatName;
 
   @Option(names = "--force", description = "replace FILE if it exists")
   private boolean force;
@@ -88,8 +99,9 @@ public final class ExportCommand implements Runnable {
   @Override
   public void run() {
     if (running != null) {
-      if (named != null || force) {
-        throw new CliException(CliException.USAGE, "FILE and --force do not go with " + TO);
+      if (named != null || force || formatName != null) {
+        throw new CliException(
+            CliException.USAGE, "FILE, --force and --format do not go with " + TO);
       }
       exportStore(running);
     } else if (noFollow || etcd.isGiven()) {
@@ -108,6 +120,22 @@ public final class ExportCommand implements Runnable {
         EtcdStore to = etcd.connect(cli, TO, address, from.timeout())) {
       Mirror.live(cli, from, to, prefix, Mirror.Preparation.NONE, !noFollow);
     }
+  }
+
+  /** A file that ends with .json keeps the lines, since scripts rely on that. */
+  private Format format() {
+    if (formatName == null) {
+      return Format.named(file.substring(file.lastIndexOf('.') + 1))
+          .filter(
+              found -> file.contains(".") && (found == Format.YAML || found == Format.PROPERTIES))
+          .orElse(Format.EXPORT);
+    }
+    return Format.named(formatName)
+        .filter(found -> found != Format.ENV && found != Format.SPRING)
+        .orElseThrow(
+            () ->
+                new CliException(
+                    CliException.USAGE, "--format is export, yaml, json or properties"));
   }
 
   private void exportFile() {
@@ -129,8 +157,8 @@ public final class ExportCommand implements Runnable {
     } else {
       cli.out()
           .println(
-              "Exported %s keys as of revision %s to '%s'"
-                  .formatted(exported.keys(), exported.revision(), file));
+              "Exported %s as of revision %s to '%s'"
+                  .formatted(Counts.keys(exported.keys()), exported.revision(), file));
     }
   }
 
@@ -165,6 +193,9 @@ public final class ExportCommand implements Runnable {
     private final TaskProgress progress;
     private final OutputStream out;
     private final Map<String, Long> leases = new HashMap<>();
+    private final String folder = format() == Format.EXPORT ? prefix : Folders.of(prefix);
+    private final @Nullable ConfigurationExport whole =
+        format() == Format.EXPORT ? null : new ConfigurationExport(format(), folder);
     private long written;
     private long revision;
 
@@ -175,12 +206,15 @@ public final class ExportCommand implements Runnable {
     }
 
     Exported keys() {
-      String target = "/watch?send_initial_value=true&prefix=" + HttpTransport.escaped(prefix);
+      String target = "/watch?send_initial_value=true&prefix=" + HttpTransport.escaped(folder);
       try {
         new SseWatch(server, target, false, this::take, cli::hint).run();
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new CliException(CliException.REFUSED, "interrupted; nothing was exported");
+      }
+      if (whole != null) {
+        print(whole.finish(cli::hint));
       }
       return new Exported(written, revision);
     }
@@ -191,9 +225,19 @@ public final class ExportCommand implements Runnable {
         return false; // this event follows the last key
       }
       byte[] value = ChangeFeed.value(data);
-      if (value != null) {
-        write(data, value);
+      if (value == null) {
+        return true;
       }
+      if (whole == null) {
+        write(data, value);
+      } else {
+        whole.add(
+            data.path("key").asText(),
+            !data.has("key_base64"),
+            value,
+            data.hasNonNull("lease") || data.hasNonNull("ttl"));
+      }
+      progress.setDone(++written);
       return true;
     }
 
@@ -223,14 +267,16 @@ public final class ExportCommand implements Runnable {
         long ofLease = leases.computeIfAbsent(data.path("lease").asText(), this::millisOf);
         left = left == null ? ofLease : Math.min(left, ofLease);
       }
+      print(PlainJson.of(KeyRecord.of(keyField, key, value, left).jsonFields()));
+      print(new byte[] {'\n'});
+    }
+
+    private void print(byte[] bytes) {
       try {
-        out.write(PlainJson.of(KeyRecord.of(keyField, key, value, left).jsonFields()));
-        out.write('\n');
+        out.write(bytes);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
-      written++;
-      progress.setDone(written);
     }
   }
 }

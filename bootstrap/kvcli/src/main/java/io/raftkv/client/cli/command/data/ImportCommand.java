@@ -2,6 +2,9 @@ package io.raftkv.client.cli.command.data;
 
 import io.raftkv.client.cli.context.CliContext;
 import io.raftkv.client.cli.io.CliException;
+import io.raftkv.client.cli.io.Counts;
+import io.raftkv.client.cli.io.Folders;
+import io.raftkv.client.cli.io.Interruption;
 import io.raftkv.client.cli.io.PlainJson;
 import io.raftkv.client.cli.io.SeekableInput;
 import io.raftkv.client.cli.migrate.KeyScan;
@@ -15,6 +18,7 @@ import io.raftkv.client.cli.migrate.raftkv.FileImport;
 import io.raftkv.client.cli.migrate.raftkv.ImportCheck;
 import io.raftkv.client.cli.migrate.raftkv.RaftKvStore;
 import io.raftkv.client.cli.migrate.raftkv.StoreImport;
+import io.raftkv.client.cli.transport.CommandChange;
 import io.raftkv.formats.Format;
 import io.raftkv.terminal.TaskProgress;
 import java.io.IOException;
@@ -43,9 +47,8 @@ import picocli.CommandLine.Parameters;
       "The file is from kvcli export, or it is .properties, .env, YAML, JSON or Consul's export."
           + " Nested names are joined by /, and values stay as they were typed. In a directory,"
           + " each file is one key.",
-      "All keys are checked against the server's limits before the first one is written. Other keys of the"
-          + " server do not change, and times to live start again. If an import stops, the error message says how to"
-          + " continue it.",
+      "All keys are checked against the server's limits before the first one is written. Times to live start again. The import is one change, which kvcli undo takes back. If it stops, the error message says how to continue.",
+      "With --delete, the prefix becomes equal to FILE. Up to 1,000 differences and 1 MiB are written atomically. Otherwise the server's other keys do not change.",
       "With --from-etcd, the command copies the keys and leases of a running etcd, follows"
           + " the changes there until you press Ctrl-C, and compares both sides. It exits with"
           + " 1 if a key is missing or different. With --from-etcd-snapshot, it copies the"
@@ -84,13 +87,13 @@ public final class ImportCommand implements Runnable {
       names = "--format",
       paramLabel = "NAME",
       description =
-          "export, properties, env, yaml or json; default: by the file's name and beginning")
+          "export, properties, env, yaml, json, or spring for YAML as Spring Boot reads it; default: by the file's name and beginning")
   private @Nullable String formatName;
 
   @Option(
       names = "--prefix",
       description =
-          "text to put before the keys of a configuration file or a directory; with etcd, only keys that begin with it")
+          "folder for the keys of a configuration file or a directory; with etcd, only keys that begin with it")
   private String prefix = "";
 
   @Option(
@@ -100,22 +103,13 @@ public final class ImportCommand implements Runnable {
 
   @Mixin private final EtcdAccess etcd = new EtcdAccess();
 
-  @Option(
-      names = "--dry-run",
-      description =
-          "check the keys, show what a configuration file would change, and write nothing")
-  private boolean dryRun;
+  @Mixin private final SourceImport.Options options = new SourceImport.Options();
 
   @Option(
-      names = "--delete",
-      description =
-          "delete the keys of RaftKV that etcd does not have; with --prefix, only keys that begin with it")
-  private boolean delete;
-
-  @Option(
-      names = "--ignore-quota",
-      description = "begin even if the keys seem not to fit into the server's memory")
-  private boolean ignoreQuota;
+      names = {CommandChange.SHORT_OPTION, CommandChange.OPTION},
+      paramLabel = "TEXT",
+      description = CommandChange.HELP)
+  private String message = "";
 
   @Option(
       names = "--skip",
@@ -130,6 +124,14 @@ public final class ImportCommand implements Runnable {
   @Override
   public void run() {
     refuseIf(formatName != null && named == null, "--format must", "a FILE");
+    refuseIf(
+        options.exitCode && (named == null || !options.dryRun),
+        "--exit-code must",
+        "a FILE and --dry-run");
+    refuseIf(
+        options.state != null && (named == null || !options.delete),
+        "--if-state must",
+        "a FILE and --delete");
     if (running != null) {
       refuseIf(named != null || skip != 0, "FILE and --skip do not", FROM);
       refuseIf(snapshot != null, FROM_FILE + " does not", FROM);
@@ -140,8 +142,10 @@ public final class ImportCommand implements Runnable {
       importSnapshot(snapshot);
     } else if ((!prefix.isEmpty() && named == null) || noFollow || etcd.isGiven()) {
       throw onlyWithEtcd();
-    } else if (delete) {
-      throw new CliException(CliException.USAGE, "--delete goes with " + FROM + " or " + FROM_FILE);
+    } else if (options.delete && named != null && prefix.isEmpty() && !options.all) {
+      throw new CliException(
+          CliException.USAGE,
+          "--delete without --prefix deletes every key that FILE does not have; add --all if you want that");
     } else if (named == null) {
       throw new CliException(
           CliException.USAGE, "name the FILE to import, or a running etcd with --from-etcd URL");
@@ -155,7 +159,7 @@ public final class ImportCommand implements Runnable {
         CliException.USAGE,
         "--prefix, --no-follow and --etcd-… go with "
             + FROM
-            + " URL; --prefix also with a configuration file, but not with an export");
+            + " URL; --prefix also with a configuration file, but not with an export unless you give --delete");
   }
 
   private static void refuseIf(boolean given, String what, String option) {
@@ -165,10 +169,10 @@ public final class ImportCommand implements Runnable {
   }
 
   private void importStore(String address) {
-    try (RaftKvStore to = new RaftKvStore(cli::connect);
+    try (RaftKvStore to = store(cli.changeInSteps(message));
         EtcdStore from = etcd.connect(cli, FROM, address, to.timeout())) {
-      StoreImport steps = new StoreImport(from, to, prefix, delete, ignoreQuota);
-      if (dryRun) {
+      StoreImport steps = new StoreImport(from, to, prefix, options.delete, options.ignoreQuota);
+      if (options.dryRun) {
         runDry(steps, to, "source", address);
       } else {
         Mirror.live(cli, from, to, prefix, steps, !noFollow);
@@ -178,14 +182,14 @@ public final class ImportCommand implements Runnable {
 
   private void importSnapshot(Path path) {
     try (EtcdSnapshot from = EtcdSnapshot.open(cli, path);
-        RaftKvStore to = new RaftKvStore(cli::connect)) {
-      StoreImport steps = new StoreImport(from, to, prefix, delete, ignoreQuota);
-      if (!dryRun) {
+        RaftKvStore to = store(cli.changeInSteps(message))) {
+      StoreImport steps = new StoreImport(from, to, prefix, options.delete, options.ignoreQuota);
+      if (!options.dryRun) {
         Mirror.Copied copied = Mirror.once(cli, from, to, prefix, steps);
         if (cli.json()) {
           report("file", path.toString(), copied.keys(), copied.deleted());
         }
-      } else if (delete || isReachable(to)) {
+      } else if (options.delete || isReachable(to)) {
         runDry(steps, to, "file", path.toString());
       } else {
         long count = 0;
@@ -205,7 +209,7 @@ public final class ImportCommand implements Runnable {
     hintAtOlder(to);
     List<String> names = new ArrayList<>();
     long deleted =
-        !delete
+        !options.delete
             ? 0
             : steps.forEachDeletion(
                 key -> {
@@ -214,7 +218,7 @@ public final class ImportCommand implements Runnable {
                   }
                 });
     report(kind, source, steps.keys(), deleted);
-    if (delete && !cli.json()) {
+    if (options.delete && !cli.json()) {
       names.forEach(name -> cli.out().println("only in RaftKV: " + name));
       cli.out().println(deleted + " keys would be deleted");
     }
@@ -227,13 +231,16 @@ public final class ImportCommand implements Runnable {
     try {
       if (Files.isDirectory(file)) {
         refuseIf(formatName != null, "--format does not", "a directory");
-        importConfiguration(file, ConfigurationImport.ofDirectory(file, prefix));
+        importConfiguration(file, ConfigurationImport.ofDirectory(file, Folders.of(prefix)));
         return;
       }
       try (FileChannel input = SeekableInput.open(file, cli.in())) {
         Format format = formatOf(file, input);
         if (format != Format.EXPORT) {
-          importConfiguration(file, ConfigurationImport.ofFile(file, input, format, prefix));
+          importConfiguration(
+              file, ConfigurationImport.ofFile(file, input, format, Folders.of(prefix)));
+        } else if (options.delete || (options.exitCode && prefix.isEmpty())) {
+          importConfiguration(file, ConfigurationImport.ofExport(file, input, Folders.of(prefix)));
         } else if (prefix.isEmpty()) {
           report("file", file.toString(), importLines(new FileImport(file, input, skip)), 0);
         } else {
@@ -257,38 +264,25 @@ public final class ImportCommand implements Runnable {
         () ->
             new CliException(
                 CliException.USAGE,
-                "the format %s is unknown; give --format with export, properties, env, yaml or json; nothing was written"
+                "the format %s is unknown; give --format with export, properties, env, yaml, spring or json; nothing was written"
                     .formatted(unknown)));
   }
 
   private void importConfiguration(Path source, ConfigurationImport keys) {
-    refuseIf(skip != 0, "--skip must", "a file from kvcli export");
+    refuseIf(skip != 0, "--skip must", "a file from kvcli export, and without --delete");
     keys.losses().forEach(loss -> cli.err().println("Warning: " + loss));
-    try (RaftKvStore to = new RaftKvStore(cli::connect)) {
-      if (!dryRun || isReachable(to)) {
-        var _ = new ImportCheck(to, ignoreQuota).run(keys, "", false);
-        if (dryRun) {
-          preview(source, keys, to);
-          return;
-        }
-        try (TaskProgress progress = cli.progress("Import", TaskProgress.Unit.KEYS)) {
-          keys.write(to, progress);
-        }
+    CommandChange change = cli.changeInSteps(message);
+    try (RaftKvStore to = store(change)) {
+      if (!options.dryRun || options.delete || options.exitCode || isReachable(to)) {
+        new SourceImport(cli, source, keys, Folders.of(prefix), options).run(to, change);
+      } else {
+        report("file", source.toString(), keys.keys().size(), 0);
       }
     }
-    report("file", source.toString(), keys.keys(), 0);
   }
 
-  private void preview(Path source, ConfigurationImport keys, RaftKvStore to) {
-    ImportPreview preview = new ImportPreview(cli, to);
-    keys.forEach(preview::show);
-    if (cli.json()) {
-      Map<String, Object> fields = jsonFields("file", source.toString(), keys.keys());
-      fields.putAll(preview.jsonFields());
-      cli.print(fields);
-    } else {
-      cli.out().println("'%s' is sound: %s".formatted(source, preview.totals()));
-    }
+  private RaftKvStore store(CommandChange change) {
+    return new RaftKvStore(() -> cli.connect().writing(change));
   }
 
   /** Returns the number of keys that the server has acknowledged, or that a dry run has checked. */
@@ -296,16 +290,17 @@ public final class ImportCommand implements Runnable {
     if (lines.keys() == 0) {
       return 0;
     }
-    try (RaftKvStore to = new RaftKvStore(cli::connect)) {
-      if (dryRun && !isReachable(to)) {
+    try (RaftKvStore to = store(cli.changeInSteps(message))) {
+      if (options.dryRun && !isReachable(to)) {
         return lines.keys();
       }
-      long keys = new ImportCheck(to, ignoreQuota).run(lines, "", false);
-      if (dryRun) {
+      long keys = new ImportCheck(to, options.ignoreQuota).run(lines, "", false);
+      if (options.dryRun) {
         hintAtOlder(to);
         return keys;
       }
-      try (TaskProgress progress = cli.progress("Import", TaskProgress.Unit.KEYS)) {
+      try (Interruption _ = Interruption.ofThisThread();
+          TaskProgress progress = cli.progress("Import", TaskProgress.Unit.KEYS)) {
         return lines.write(to, progress);
       }
     }
@@ -333,22 +328,23 @@ public final class ImportCommand implements Runnable {
   }
 
   private Map<String, Object> jsonFields(String kind, String source, long keys) {
-    return PlainJson.fields(kind, source, "count", keys, "dry_run", dryRun, "status", "success");
+    return PlainJson.fields(
+        kind, source, "count", keys, "dry_run", options.dryRun, "status", "success");
   }
 
   private void report(String kind, String source, long keys, long deleted) {
     if (cli.json()) {
       Map<String, Object> fields = jsonFields(kind, source, keys);
-      if (delete) {
+      if (options.delete) {
         fields.put("deleted", deleted);
       }
       cli.print(fields);
     } else {
       cli.out()
           .println(
-              dryRun
-                  ? "'%s' is sound: %s keys would be imported".formatted(source, keys)
-                  : "Imported %s keys from '%s'".formatted(keys, source));
+              options.dryRun
+                  ? "'%s' is sound: %s would be imported".formatted(source, Counts.keys(keys))
+                  : "Imported %s from '%s'".formatted(Counts.keys(keys), source));
     }
   }
 }

@@ -3,6 +3,7 @@ package io.raftkv.client.cli.command.kv;
 import io.raftkv.client.cli.context.CliContext;
 import io.raftkv.client.cli.io.PlainJson;
 import io.raftkv.client.cli.io.TimeToLive;
+import io.raftkv.client.cli.transport.CommandChange;
 import io.raftkv.client.cli.transport.KeyEncoding;
 import io.raftkv.client.cli.transport.KvTransport;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,12 @@ public final class CasAndTtlCommands {
     @Option(names = KeyEncoding.OPTION, description = KeyEncoding.HELP)
     private boolean base64;
 
+    @Option(
+        names = {CommandChange.SHORT_OPTION, CommandChange.OPTION},
+        paramLabel = "TEXT",
+        description = CommandChange.HELP)
+    private String message = "";
+
     public Cas(CliContext cli) {
       this.cli = cli;
     }
@@ -40,7 +47,7 @@ public final class CasAndTtlCommands {
     @Override
     public void run() {
       try (KvTransport server = cli.keys(KeyEncoding.of(base64))) {
-        long version = server.compareAndSwap(key, expected, value);
+        long version = server.writing(cli.change(message)).compareAndSwap(key, expected, value);
         if (cli.json()) {
           cli.print(PlainJson.fields("key", key, "version", version, "status", "success"));
         } else {
@@ -66,6 +73,12 @@ public final class CasAndTtlCommands {
     @Option(names = KeyEncoding.OPTION, description = KeyEncoding.HELP)
     private boolean base64;
 
+    @Option(
+        names = {CommandChange.SHORT_OPTION, CommandChange.OPTION},
+        paramLabel = "TEXT",
+        description = CommandChange.HELP)
+    private String message = "";
+
     public Ttl(CliContext cli) {
       this.cli = cli;
     }
@@ -75,7 +88,9 @@ public final class CasAndTtlCommands {
       TimeToLive.check("--set", set, true);
       try (KvTransport server = cli.keys(KeyEncoding.of(base64))) {
         KvTransport.TimeLeft left =
-            set == null ? server.timeToLive(key) : server.setTimeToLive(key, set);
+            set == null
+                ? server.timeToLive(key)
+                : server.writing(cli.change(message)).setTimeToLive(key, set);
         if (cli.json()) {
           cli.print(left.fields());
         } else if (left.text() == null) {

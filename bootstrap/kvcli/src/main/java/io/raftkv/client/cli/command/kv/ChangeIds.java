@@ -4,6 +4,7 @@ import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.io.TerminalText;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
@@ -12,28 +13,36 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A list of changes as people write it, such as {@code 4712,4715..4790,3:88}. */
+/** A list of changes as people write it, such as {@code 1a3185c5f3e-5c1e77d20,4715..4790,3:88}. */
 final class ChangeIds {
   private static final int CHANGES_MAX = 1_000_000;
   private static final int SHOWN_CHARS = 30;
+  private static final Pattern ID = Pattern.compile("\\p{XDigit}{11}-\\p{XDigit}{9}");
+  private static final Pattern OF_ETCD =
+      Pattern.compile("etcd:([0-9]{1,18})(?:\\.\\.(?:etcd:)?([0-9]{1,18}))?");
   private static final Pattern PART =
       Pattern.compile("((?:[0-9]{1,18}:)?)([1-9][0-9]{0,17})(?:\\.\\.([1-9][0-9]{0,17}))?");
 
   /** The revisions by the text before them, which names their shard. */
   private final Map<String, NavigableSet<Long>> revisions = new TreeMap<>();
 
+  private final Set<String> ids = new TreeSet<>();
   private int count;
 
   /** Adds the changes that a text names. An empty text names none. */
   ChangeIds add(String text) {
     for (String part : text.isEmpty() ? new String[0] : text.split(",", -1)) {
-      Matcher range = PART.matcher(part);
+      if (ID.matcher(part).matches()) {
+        ids.add(part.toLowerCase(Locale.ROOT));
+        continue;
+      }
+      Matcher range = PART.matcher(inOwnCount(part));
       long first = range.matches() ? Long.parseLong(range.group(2)) : 0;
       long last = first == 0 || range.group(3) == null ? first : Long.parseLong(range.group(3));
       if (first == 0 || last < first || last - first >= CHANGES_MAX - count) {
         throw new CliException(
             CliException.USAGE,
-            "--change is an id from kvcli changes --json, or a list such as 4712,4715..4790; not '"
+            "--change is a CHANGE from kvcli changes, or a list such as 4712,4715..4790; not '"
                 + TerminalText.printable(part)
                 + "'");
       }
@@ -45,26 +54,33 @@ final class ChangeIds {
     return this;
   }
 
-  /** Returns the beginning of a list. The steps of a large deletion have thousands of ids. */
+  /** Returns the beginning of a list. A list may have thousands of parts. */
   static String shortened(String list) {
     int cut = list.indexOf(',', SHOWN_CHARS);
     return cut < 0 ? list : list.substring(0, cut) + ",…";
   }
 
   boolean isEmpty() {
-    return count == 0;
+    return count == 0 && ids.isEmpty();
   }
 
-  /** Returns the single ids, the newest of each shard first. */
-  List<String> newestFirst() {
-    List<String> ids = new ArrayList<>();
-    revisions.forEach((shard, all) -> all.reversed().forEach(one -> ids.add(shard + one)));
-    return ids;
+  boolean isSingleRevision() {
+    return count == 1 && ids.isEmpty();
+  }
+
+  /** Returns a part with RaftKV's revisions in place of those of etcd's API. */
+  private static String inOwnCount(String part) {
+    Matcher range = OF_ETCD.matcher(part);
+    if (!range.matches()) {
+      return part;
+    }
+    return (Long.parseLong(range.group(1)) - 1)
+        + (range.group(2) == null ? "" : ".." + (Long.parseLong(range.group(2)) - 1));
   }
 
   @Override
   public String toString() {
-    List<String> parts = new ArrayList<>();
+    List<String> parts = new ArrayList<>(ids);
     revisions.forEach(
         (shard, all) -> {
           long first = 0;

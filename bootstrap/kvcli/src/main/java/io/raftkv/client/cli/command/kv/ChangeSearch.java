@@ -1,135 +1,123 @@
 package io.raftkv.client.cli.command.kv;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.client.cli.context.CliContext;
 import io.raftkv.client.cli.io.CliException;
-import io.raftkv.client.cli.io.Moment;
-import java.time.Duration;
+import io.raftkv.client.cli.io.Counts;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Finds the row that an undo is meant for, and the rows that may belong to it. The history does not
- * link the steps of an import, or those of a slow deletion.
- */
+/** Finds the change that an undo is meant for, if the user has not given its id. */
 final class ChangeSearch {
-  /** A change of so many keys may be continued by its author's next one, within the pause. */
-  private static final int LARGE_KEYS = 100;
+  private static final String UNDO = "undo ";
+  private static final Pattern OF_UNDO =
+      Pattern.compile(UNDO + "[0-9][-0-9a-f:.,…]*(: .*)?", Pattern.DOTALL);
 
-  private static final Duration PAUSE = Duration.ofSeconds(3);
-
+  private final CliContext cli;
   private final UndoCalls server;
   private final String prefix;
 
-  /**
-   * A row and its series.
-   *
-   * @param series the row and those that seem to be steps of the same work, the newest first
-   */
-  record Found(ChangeRows.Row row, List<ChangeRows.Row> series) {}
-
-  ChangeSearch(UndoCalls server, String prefix) {
+  ChangeSearch(CliContext cli, UndoCalls server, String prefix) {
+    this.cli = cli;
     this.server = server;
     this.prefix = prefix;
   }
 
-  /** Returns the newest row in which not only keys have expired; null if there is none. */
-  @Nullable Found newest() {
-    ChangeRows rows = new ChangeRows(server, prefix, "");
-    ChangeRows.Row row = rows.nextRow();
-    while (row != null && keys(row) == 0) {
-      row = rows.nextRow();
-    }
-    if (row == null) {
-      return null;
-    }
-    List<ChangeRows.Row> series = new ArrayList<>(List.of(row));
-    addEarlier(series, rows.nextRow(), rows);
-    return new Found(row, series);
+  /** Returns the message of an undo, by which a later search knows it. */
+  static String messageOfUndo(String changes, String reason) {
+    return UNDO + ChangeIds.shortened(changes) + (reason.isEmpty() ? "" : ": " + reason);
   }
 
-  /** Returns the row that has a step with this time; null if there is none. */
-  @Nullable Found at(Instant at) {
-    // The list begins with the newest change, so it must begin after the last step of the series.
-    for (Duration ahead = PAUSE.multipliedBy(2); ; ahead = ahead.multipliedBy(4)) {
-      Instant until = at.plus(ahead);
-      Found found = at(at, new ChangeRows(server, prefix, "&until=" + until));
-      if (found == null || found.series.getFirst().times().last().plus(PAUSE).isBefore(until)) {
-        return found;
-      }
+  /** Returns the newest change that is no expiry. If the prefix is a key, its own changes count. */
+  JsonNode newest() {
+    JsonNode ofPrefix = firstWrite(server.changes(prefix, "&limit=20"));
+    if (ofPrefix == null) {
+      throw new CliException(CliException.REFUSED, "the history has no change of these keys");
     }
-  }
-
-  private static @Nullable Found at(Instant at, ChangeRows rows) {
-    Map<String, List<ChangeRows.Row>> seriesByAuthor = new HashMap<>();
-    List<Found> found = new ArrayList<>();
-    ChangeRows.Row row = rows.nextRow();
-    for (; row != null && !row.times().last().isBefore(at); row = rows.nextRow()) {
-      List<ChangeRows.Row> series = seriesByAuthor.get(UndoCalls.author(row.json()));
-      if (series == null || !precedes(row, series.getLast())) {
-        series = new ArrayList<>();
-        seriesByAuthor.put(UndoCalls.author(row.json()), series);
-      }
-      series.add(row);
-      if (row.times().contains(at)) {
-        found.add(new Found(row, series));
-      }
+    JsonNode own =
+        isFolder() || server.lacksChangeIds() ? null : firstWrite(server.changesOfKey(prefix));
+    JsonNode row = own == null ? ofPrefix : own;
+    if (!row.path("id").equals(ofPrefix.path("id"))) {
+      cli.hint(
+          "Note: this is the newest change of the key itself. A longer key, %s, has the newer change %s"
+              .formatted(UndoCalls.key(ofPrefix), ofPrefix.path("id").asText()));
     }
-    if (found.size() > 1) {
+    if (OF_UNDO.matcher(row.path("message").asText()).matches()) {
       throw new CliException(
           CliException.REFUSED,
-          "several changes have this time; name one with --change, or give a longer PREFIX\n  "
-              + found.stream()
-                  .map(each -> describe(each.row.json()))
-                  .collect(Collectors.joining("\n  ")));
+          "the newest change is itself an undo (%s); to take it back give --change %s, and for an earlier change see kvcli changes"
+              .formatted(ChangeRows.message(row), row.path("id").asText()));
     }
-    if (found.isEmpty()) {
-      return null;
+    return row;
+  }
+
+  private boolean isFolder() {
+    return prefix.isEmpty() || server.encoding().parse(prefix).utf8().endsWith("/");
+  }
+
+  private static @Nullable JsonNode firstWrite(ChangeRows rows) {
+    JsonNode row = rows.next();
+    while (row != null && ChangeRows.keys(row) == 0) {
+      row = rows.next();
     }
-    addEarlier(found.getFirst().series, row, rows);
-    return found.getFirst();
+    return row;
   }
 
-  /** Adds the earlier steps of a series, from the given row on. */
-  private static void addEarlier(
-      List<ChangeRows.Row> series, ChangeRows.@Nullable Row next, ChangeRows rows) {
-    String author = UndoCalls.author(series.getLast().json());
-    for (var row = next; row != null && isNear(row, series.getLast()); row = rows.nextRow()) {
-      if (UndoCalls.author(row.json()).equals(author) && precedes(row, series.getLast())) {
-        series.add(row);
-      }
+  /** Returns the change that has written at this time. */
+  JsonNode at(Instant time) {
+    ChangeRows rows = server.changes(prefix, "&since=" + time + "&until=" + time);
+    List<JsonNode> found = new ArrayList<>();
+    for (JsonNode row = rows.next(); row != null; row = rows.next()) {
+      found.add(row);
     }
+    if (found.size() != 1) {
+      throw new CliException(
+          CliException.REFUSED,
+          found.isEmpty()
+              ? "the history has no such change; kvcli changes lists those that it has, with their times"
+              : "several changes have this time; name one with --change, or give a longer PREFIX\n  "
+                  + found.stream().map(ChangeRows::describe).collect(Collectors.joining("\n  ")));
+    }
+    JsonNode row = found.getFirst();
+    // The list has ended at the time, and so lacks the later steps.
+    JsonNode whole =
+        row.has("change")
+            ? server.changes(prefix, "&change=" + row.path("id").asText()).next()
+            : null;
+    return whole == null ? row : whole;
   }
 
-  private static boolean precedes(ChangeRows.Row earlier, ChangeRows.Row later) {
-    return keys(earlier) >= LARGE_KEYS
-        && keys(later) > 0
-        && writes(earlier) == writes(later)
-        && isNear(earlier, later);
-  }
-
-  private static boolean writes(ChangeRows.Row row) {
-    return row.json().path("written").asLong() > 0;
-  }
-
-  private static boolean isNear(ChangeRows.Row earlier, ChangeRows.Row later) {
-    return !earlier.times().last().plus(PAUSE).isBefore(later.times().first());
-  }
-
-  private static long keys(ChangeRows.Row row) {
-    return row.json().path("written").asLong() + row.json().path("deleted").asLong();
-  }
-
-  static String describe(JsonNode row) {
-    return "Change %s at %s%s: %s"
-        .formatted(
-            ChangeIds.shortened(row.path("id").asText()),
-            Moment.format(ChangeRows.timeOf(row)),
-            row.hasNonNull("author") ? " by " + UndoCalls.author(row) : "",
-            ChangeRows.counts(row));
+  /** Says what an undo of these changes leaves, or cannot know. */
+  void printLimits(ChangeIds changes) {
+    if (server.lacksChangeIds()) {
+      cli.hint(
+          "Warning: the server's version does not link the steps of a command, so this may be only one step; upgrade it");
+      return;
+    }
+    String only = "&limit=0&change=" + changes;
+    long inside = 0;
+    boolean mayBeStep = false;
+    ChangeRows rows = server.changes(prefix, only);
+    for (JsonNode row = rows.next(); row != null; row = rows.next()) {
+      inside += ChangeRows.keys(row);
+      mayBeStep |=
+          !row.has("change") && (ChangeRows.keys(row) > 1 || row.path("id").asText().contains(":"));
+    }
+    if (mayBeStep && changes.isSingleRevision()) {
+      cli.hint(
+          "Note: this write has no change id. If it was one step of a larger command, as those of RaftKV before 1.3 were, the"
+              + " history does not link the other steps; see kvcli changes, and give --change a list");
+    }
+    long all = prefix.isEmpty() ? inside : server.keysChangedBy(changes);
+    if (all > inside && inside > 0) {
+      cli.hint(
+          "Warning: the change has also written "
+              + Counts.keys(all - inside)
+              + " outside of the prefix, which this undo leaves");
+    }
   }
 }

@@ -16,8 +16,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "changes",
     description = {
-      "Lists recent changes with their times, authors and numbers of keys.",
-      "BEFORE is the state before a change, for diff --since and revert --to. TIME names a change for undo --time."
+      "Lists recent changes, one for each command, with times, authors and messages.",
+      "BEFORE is the state before a change, for diff --since and revert --to. CHANGE is for undo --change."
     })
 public final class ChangesCommand implements Runnable {
   private static final int TABLE_ROWS = 1_000;
@@ -74,13 +74,14 @@ public final class ChangesCommand implements Runnable {
     Listing listing = new Listing();
     boolean hasMore;
     try (UndoCalls server = new UndoCalls(cli, KeyEncoding.of(base64))) {
-      ChangeRows rows = new ChangeRows(server, prefix, parameters);
+      ChangeRows rows = server.changes(prefix, parameters + "&limit=" + limit);
       for (JsonNode row = rows.next(); row != null; row = listing.isFull() ? null : rows.next()) {
-        if (isLarge(row)) {
+        if (row.has("incomplete")
+            || ChangeRows.keys(row) + row.path("expired").asLong() >= keysMin) {
           listing.print(KeyEncoding.of(base64).recoded(row));
         }
       }
-      hasMore = rows.mayHaveMore(this::isLarge);
+      hasMore = rows.mayHaveMore();
     } finally {
       listing.flush();
     }
@@ -89,13 +90,6 @@ public final class ChangesCommand implements Runnable {
     } else if (listing.printed == 0 && !cli.json()) {
       cli.out().println("The history has no such changes");
     }
-  }
-
-  private boolean isLarge(JsonNode row) {
-    return row.path("written").asLong()
-            + row.path("deleted").asLong()
-            + row.path("expired").asLong()
-        >= keysMin;
   }
 
   /** The output of one run. */
@@ -114,14 +108,16 @@ public final class ChangesCommand implements Runnable {
         return;
       }
       if (table.size() == 0) {
-        table.add("TIME", "AUTHOR", "KEYS", "BEFORE", "FIRST KEY");
+        table.add("TIME", "AUTHOR", "KEYS", "BEFORE", "FIRST KEY", "CHANGE", "MESSAGE");
       }
       table.add(
           Moment.format(ChangeRows.timeOf(row)),
           UndoCalls.author(row),
           ChangeRows.counts(row),
           row.path("before").asText(),
-          UndoCalls.key(row));
+          UndoCalls.key(row),
+          row.path("id").asText(),
+          ChangeRows.message(row));
       if (table.size() >= TABLE_ROWS) {
         flush();
       }

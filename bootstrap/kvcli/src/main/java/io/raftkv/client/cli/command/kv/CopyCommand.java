@@ -1,8 +1,11 @@
 package io.raftkv.client.cli.command.kv;
 
+import com.google.protobuf.ByteString;
 import io.raftkv.client.cli.context.CliContext;
 import io.raftkv.client.cli.context.CommandModel;
 import io.raftkv.client.cli.io.CliException;
+import io.raftkv.client.cli.io.Counts;
+import io.raftkv.client.cli.io.Folders;
 import io.raftkv.client.cli.io.PlainJson;
 import io.raftkv.client.cli.transport.HttpReply;
 import io.raftkv.client.cli.transport.HttpTransport;
@@ -18,6 +21,8 @@ public final class CopyCommand implements Runnable {
   private String key = "";
   private String to = "";
   private boolean base64;
+  private boolean isPrefix;
+  private String message = "";
 
   private CopyCommand(CliContext cli, String name, String done) {
     this.cli = cli;
@@ -26,28 +31,72 @@ public final class CopyCommand implements Runnable {
   }
 
   public static CommandSpec copy(CliContext cli) {
-    return new CopyCommand(cli, "copy", "Copied").spec("Copies a key.");
+    return new CopyCommand(cli, "copy", "Copied").spec("Copies a key or a folder.");
   }
 
   public static CommandSpec rename(CliContext cli) {
-    return new CopyCommand(cli, "rename", "Renamed").spec("Renames a key atomically.");
+    return new CopyCommand(cli, "rename", "Renamed").spec("Renames a key or a folder.");
   }
 
   private CommandSpec spec(String summary) {
     return new CommandModel(
-            this, name, summary, "The new key gets the value, the deadline and the lease.")
+            this,
+            name,
+            summary,
+            "The new key gets the value, the deadline and the lease.",
+            "Up to 1,000 writes and 1 MiB are atomic. If a larger folder stops halfway, repeat the command.")
         .parameter("KEY", true, given -> key = given, "key to " + name)
         .parameter("NEW", true, given -> to = given, "new key, which must not exist")
+        .flag(
+            "--prefix",
+            isPrefix,
+            given -> isPrefix = given,
+            "KEY and NEW are folders; a key in NEW may exist only with the same value")
+        .message(given -> message = given)
         .flag(KeyEncoding.OPTION, base64, given -> base64 = given, KeyEncoding.HELP)
         .spec();
   }
 
   @Override
   public void run() {
+    if (isPrefix) {
+      copyFolder();
+    } else {
+      copyKey();
+    }
+  }
+
+  private void copyFolder() {
+    String from = base64 ? key : Folders.of(key);
+    String into = base64 ? to : Folders.of(to);
+    long keys =
+        FolderCopy.run(
+            cli, bytes(from), bytes(into), name.equals("rename"), cli.changeInSteps(message));
+    if (cli.json()) {
+      cli.print(PlainJson.fields("prefix", from, "to", into, "count", keys, "status", "success"));
+    } else {
+      cli.out()
+          .println(
+              done
+                  + " "
+                  + Counts.keys(keys)
+                  + " from '"
+                  + cli.shown(from)
+                  + "' to '"
+                  + cli.shown(into)
+                  + "'");
+    }
+  }
+
+  private ByteString bytes(String argument) {
+    return ByteString.copyFrom(KeyEncoding.of(base64).parse(argument).toByteArray());
+  }
+
+  private void copyKey() {
     byte[] body =
         PlainJson.of(PlainJson.fields("key_base64", inBase64(key), "to_base64", inBase64(to)));
     try (HttpTransport server = cli.connect()) {
-      HttpReply reply = server.call("POST", "/" + name, body);
+      HttpReply reply = server.writing(cli.change(message)).call("POST", "/" + name, body);
       if (reply.json().path("code").asText().equals("not_found")) {
         throw new CliException(
             CliException.REFUSED, "the server's version has no copy and rename; upgrade it");

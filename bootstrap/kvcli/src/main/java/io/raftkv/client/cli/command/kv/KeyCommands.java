@@ -32,6 +32,7 @@ public final class KeyCommands {
     private @Nullable String ttl;
     private @Nullable String lease;
     private boolean base64;
+    private String message = "";
 
     public Put(CliContext cli) {
       this.cli = cli;
@@ -66,6 +67,7 @@ public final class KeyCommands {
               lease,
               given -> lease = given,
               "lease whose end deletes the key, from kvcli lease grant")
+          .message(given -> message = given)
           .flag(KeyEncoding.OPTION, base64, given -> base64 = given, KeyEncoding.HELP)
           .spec();
     }
@@ -75,7 +77,7 @@ public final class KeyCommands {
       TimeToLive.check("--ttl", ttl, false);
       byte[] bytes = bytes();
       try (KvTransport server = cli.keys(KeyEncoding.of(base64))) {
-        server.put(key, bytes, ttl, lease);
+        server.writing(cli.change(message)).put(key, bytes, ttl, lease);
       }
       if (cli.json()) {
         cli.print(PlainJson.fields("key", key, "size", bytes.length, "status", "success"));
@@ -112,6 +114,7 @@ public final class KeyCommands {
     private boolean all;
     private boolean mustExist;
     private boolean base64;
+    private String message = "";
 
     public Delete(CliContext cli) {
       this.cli = cli;
@@ -135,6 +138,7 @@ public final class KeyCommands {
               mustExist,
               given -> mustExist = given,
               "exit with 1 if a KEY is missing, or if no key has the PREFIX")
+          .message(given -> message = given)
           .flag(KeyEncoding.OPTION, base64, given -> base64 = given, KeyEncoding.HELP)
           .spec();
     }
@@ -160,7 +164,7 @@ public final class KeyCommands {
       }
       DeletedRange deleted;
       try (KvTransport server = cli.keys(KeyEncoding.of(base64))) {
-        deleted = server.deletePrefix(begin);
+        deleted = server.writing(cli.change(message)).deletePrefix(begin);
       }
       if (mustExist && deleted.keys() == 0) {
         throw new CliException(
@@ -181,6 +185,7 @@ public final class KeyCommands {
       }
       List<String> missing = new ArrayList<>();
       try (KvTransport server = cli.keys(KeyEncoding.of(base64))) {
+        server.writing(keys.size() > 1 ? cli.changeInSteps(message) : cli.change(message));
         for (String key : keys) {
           if (!mustExist) {
             server.delete(key);

@@ -42,8 +42,14 @@ final class PlanFile implements AutoCloseable {
    * The options with which a revert began.
    *
    * @param to the moment as the user wrote it; for an undo, the ids of its changes
+   * @param change the id of the change that the plan makes; empty if it has none
    */
-  record Goal(String to, Moment moment, boolean keepCreated, Instant began) {}
+  record Goal(
+      String to, Moment moment, boolean keepCreated, Instant began, String change, String message) {
+    Goal asChange(String id) {
+      return new Goal(to, moment, keepCreated, began, id, message);
+    }
+  }
 
   private PlanFile(FileChannel file) {
     this.file = file;
@@ -57,12 +63,22 @@ final class PlanFile implements AutoCloseable {
     draft.add(
         PlainJson.of(
             PlainJson.fields(
-                "format", FORMAT,
-                "to", goal.to(),
-                "millis", time == null ? 0 : time.toEpochMilli(),
-                "revision", goal.moment().revision(),
-                "keep_created", goal.keepCreated(),
-                "began_millis", goal.began().toEpochMilli())));
+                "format",
+                FORMAT,
+                "to",
+                goal.to(),
+                "millis",
+                time == null ? 0 : time.toEpochMilli(),
+                "revision",
+                goal.moment().revision(),
+                "keep_created",
+                goal.keepCreated(),
+                "began_millis",
+                goal.began().toEpochMilli(),
+                "change",
+                goal.change(),
+                "message",
+                goal.message())));
     return draft;
   }
 
@@ -118,7 +134,9 @@ final class PlanFile implements AutoCloseable {
         new Moment(
             millis == 0 ? null : Instant.ofEpochMilli(millis), goal.path("revision").asLong()),
         goal.path("keep_created").asBoolean(),
-        Instant.ofEpochMilli(goal.path("began_millis").asLong()));
+        Instant.ofEpochMilli(goal.path("began_millis").asLong()),
+        goal.path("change").asText(),
+        goal.path("message").asText());
   }
 
   /**

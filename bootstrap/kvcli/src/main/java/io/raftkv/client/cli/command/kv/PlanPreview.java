@@ -8,7 +8,7 @@ import io.raftkv.client.cli.transport.KeyEncoding;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/** Prints the keys of a revert or an undo, and counts them. */
+/** Prints the keys of a plan, and counts them. The changes are those of {@code GET /diff}. */
 final class PlanPreview {
   static final String CHANGED = "it has changed since the plan";
 
@@ -17,6 +17,7 @@ final class PlanPreview {
 
   private final CliContext cli;
   private final KeyEncoding encoding;
+  private final Words words;
   private final boolean showsAll;
   private long restore;
   private long reset;
@@ -24,7 +25,14 @@ final class PlanPreview {
   private long shown;
   private long skipped;
 
-  PlanPreview(CliContext cli, KeyEncoding encoding, boolean showsAll) {
+  /** The verbs for a key that is absent, one that differs, and one that is to go. */
+  record Words(String absent, String different, String surplus) {
+    static final Words REVERT = new Words("restore", "reset", "remove");
+    static final Words IMPORT = new Words("create", "change", "delete");
+  }
+
+  PlanPreview(CliContext cli, KeyEncoding encoding, Words words, boolean showsAll) {
+    this.words = words;
     this.cli = cli;
     this.encoding = encoding;
     this.showsAll = showsAll;
@@ -43,16 +51,29 @@ final class PlanPreview {
     JsonNode change = encoding.recoded(received);
     String action = count(change);
     boolean isEarly = planned() <= SHOWN_MAX || (!change.hasNonNull("old") && remove <= SHOWN_MAX);
-    if (cli.json() && showsAll) {
+    if (cli.json() && showsAll && words.equals(Words.REVERT)) {
       cli.out().println(change);
     } else if (!cli.json() && (showsAll || isEarly)) {
       shown++;
-      cli.out().println(action + UndoCalls.key(change));
+      cli.out().println("%-9s".formatted(action) + UndoCalls.key(change) + lifeText(change));
       if (change.has("new")) {
         ValueDiff.lines(valueOf(change.path("new")), valueOf(change.path("old")))
             .forEach(line -> cli.out().println("  " + line));
       }
     }
+  }
+
+  private static String lifeText(JsonNode change) {
+    if (!change.hasNonNull("old")
+        || !change.hasNonNull("new")
+        || expires(change.path("old")) == expires(change.path("new"))) {
+      return "";
+    }
+    return expires(change.path("old")) ? ": it will expire" : ": it will no longer expire";
+  }
+
+  private static boolean expires(JsonNode version) {
+    return version.has("deadline_millis") || version.hasNonNull("lease");
   }
 
   private static byte @Nullable [] valueOf(JsonNode version) {
@@ -66,15 +87,15 @@ final class PlanPreview {
     return switch (change.path("kind").asText()) {
       case "deleted" -> {
         restore++;
-        yield "restore  ";
+        yield words.absent();
       }
       case "created" -> {
         remove++;
-        yield "remove   ";
+        yield words.surplus();
       }
       default -> {
         reset++;
-        yield "reset    ";
+        yield words.different();
       }
     };
   }
@@ -87,20 +108,25 @@ final class PlanPreview {
   void skip(JsonNode received, String ifChanged) {
     JsonNode change = encoding.recoded(received);
     skipped++;
-    String obstacle = change.path("obstacle").asText();
-    String why =
-        switch (obstacle) {
-          case "changed" -> ifChanged;
-          case "lease_ended" -> "its lease has ended";
-          case "lock" -> "it belongs to a lock";
-          case "expired" -> "its time to live is over";
-          case "forbidden" -> "you may not write it";
-          case "too_large" -> "it exceeds the server's limits";
-          case "maybe_created" -> "it may have been created anew; upgrade the server to find out";
-          default -> obstacle;
-        };
     cli.out()
-        .println(cli.json() ? change.toString() : "skip     " + UndoCalls.key(change) + ": " + why);
+        .println(
+            cli.json()
+                ? change.toString()
+                : "skip     " + UndoCalls.key(change) + ": " + reason(change, ifChanged));
+  }
+
+  static String reason(JsonNode change, String ifChanged) {
+    String obstacle = change.path("obstacle").asText();
+    return switch (obstacle) {
+      case "changed" -> ifChanged;
+      case "lease_ended" -> "its lease has ended";
+      case "lock" -> "it belongs to a lock";
+      case "expired" -> "its time to live is over";
+      case "forbidden" -> "you may not write it";
+      case "too_large" -> "it exceeds the server's limits";
+      case "maybe_created" -> "it may have been created anew; upgrade the server to find out";
+      default -> obstacle;
+    };
   }
 
   /** Prints the numbers. The plan's goal is a field in JSON, and a title otherwise. */
@@ -111,12 +137,16 @@ final class PlanPreview {
               field, value, "restore", restore, "reset", reset, "remove", remove, "skip", skipped));
       return;
     }
-    if (planned() > shown) {
-      cli.out().println("... and " + (planned() - shown) + " more; --dry-run lists all");
-    }
+    printOmitted();
     cli.out()
         .println(
             "Plan for %s: %s to restore, %s to reset, %s to remove, %s to skip"
                 .formatted(title, restore, reset, remove, skipped));
+  }
+
+  void printOmitted() {
+    if (planned() > shown && !cli.json()) {
+      cli.out().println("... and " + (planned() - shown) + " more; --dry-run lists all");
+    }
   }
 }

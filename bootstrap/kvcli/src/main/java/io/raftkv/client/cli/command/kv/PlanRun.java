@@ -5,9 +5,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.client.cli.context.CliContext;
 import io.raftkv.client.cli.io.AtomicFile;
 import io.raftkv.client.cli.io.CliException;
+import io.raftkv.client.cli.io.Counts;
 import io.raftkv.client.cli.io.FileErrors;
 import io.raftkv.client.cli.io.PlainJson;
 import io.raftkv.client.cli.io.StateFolder;
+import io.raftkv.client.cli.transport.CommandChange;
 import io.raftkv.client.cli.transport.KeyEncoding;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -22,6 +24,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -49,6 +52,8 @@ final class PlanRun {
   private Path path = Path.of(""); // of the saved plan, once the store is known
   private boolean isOneByOne;
   private boolean isResumed;
+  private boolean isIncomplete;
+  private final Set<String> partlyUndone = new TreeSet<>();
   private long reverted;
   private long pendingRequests;
 
@@ -76,7 +81,7 @@ final class PlanRun {
     this.dryRun = dryRun;
     this.yes = yes;
     this.server = new UndoCalls(cli, encoding);
-    this.preview = new PlanPreview(cli, encoding, dryRun);
+    this.preview = new PlanPreview(cli, encoding, PlanPreview.Words.REVERT, dryRun);
   }
 
   /** Sets whether each key gets a revision of its own. A new plan keeps this for later runs. */
@@ -102,7 +107,12 @@ final class PlanRun {
     if (!dryRun && preview.skipped() > 0) {
       cli.out().flush();
       throw new CliException(
-          CliException.REFUSED, keys(preview.skipped()) + " could not be reverted");
+          CliException.REFUSED, Counts.keys(preview.skipped()) + " could not be reverted");
+    }
+    if (!dryRun && isIncomplete) {
+      throw new CliException(
+          CliException.REFUSED,
+          "only the part of the change that the history still has was undone");
     }
   }
 
@@ -134,7 +144,7 @@ final class PlanRun {
   /**
    * Makes a new plan, shows it, asks, and writes.
    *
-   * @param diff passes the changes of each page to its argument
+   * @param diff passes each page to its argument
    * @param choices says how to go on with an unfinished plan
    */
   void begin(
@@ -145,15 +155,38 @@ final class PlanRun {
     if (!dryRun) {
       server.refuseStandby();
     }
-    try (PlanFile draft = PlanFile.draft(goal)) {
+    var _ = cli.change(goal.message()); // refuses a long message before the question
+    try (PlanFile draft = PlanFile.draft(dryRun ? goal : goal.asChange(server.beginChange()))) {
       diff.accept(page -> addToPlan(page, draft, goal));
       printPlan(goal);
+      if (kind == Kind.UNDO) {
+        printLimitsOfUndo();
+      }
       if (!dryRun && preview.planned() > 0) {
         confirm(kind == Kind.UNDO ? "Undo this change?" : "Revert these keys?");
         try (PlanFile plan = draft.saveAs(path)) {
           apply(plan, choices.apply(goal));
         }
       }
+    }
+  }
+
+  private void printLimitsOfUndo() {
+    cli.out().flush();
+    if (isIncomplete) {
+      cli.hint(
+          "Warning: the history may have dropped the first writes of this change; a backup has the keys from before them");
+    }
+    for (String id : partlyUndone) {
+      cli.hint(
+          "Warning: these revisions belong to a change that may have further ones; --change "
+              + id
+              + " undoes all of it");
+    }
+    if (preview.planned() + preview.skipped() == 0) {
+      throw new CliException(
+          CliException.REFUSED,
+          "there is nothing to undo: the keys have their old state, or the history has no such change of them");
     }
   }
 
@@ -215,7 +248,9 @@ final class PlanRun {
 
   private void addToPlan(JsonNode page, PlanFile plan, PlanFile.Goal goal) {
     List<JsonNode> all = new ArrayList<>();
-    page.forEach(all::add);
+    page.path("changes").forEach(all::add);
+    isIncomplete |= page.path("incomplete").asBoolean();
+    page.path("steps_of").forEach(id -> partlyUndone.add(id.asText()));
     if (kind == Kind.UNDO) { // what the undo deletes comes first
       all.sort(Comparator.comparing(change -> change.hasNonNull("old")));
     }
@@ -260,6 +295,8 @@ final class PlanRun {
 
   private void apply(PlanFile plan, String choices) throws IOException {
     String kept = "The plan stays in " + path + "; " + choices;
+    PlanFile.Goal goal = plan.goal();
+    server.writing(new CommandChange(goal.change(), goal.message(), cli::hint));
     int damaged;
     try {
       damaged = plan.forEachPending(isOneByOne ? this::sendOneByOne : this::send);
@@ -267,9 +304,14 @@ final class PlanRun {
       cli.hint(kept);
       throw new CliException(
           error.exitCode(),
-          "stopped after " + reverted + " of " + keys(preview.planned()) + ": " + error.text());
+          "stopped after "
+              + reverted
+              + " of "
+              + Counts.keys(preview.planned())
+              + ": "
+              + error.text());
     }
-    printResult();
+    printResult(goal.change());
     if (damaged > 0) {
       throw new CliException(
           CliException.REFUSED,
@@ -282,20 +324,23 @@ final class PlanRun {
     }
   }
 
-  private void printResult() {
+  private void printResult(String id) {
     boolean namesChange = kind == Kind.UNDO && !written.isEmpty();
+    String change = id.isEmpty() ? written.toString() : id;
     if (cli.json()) {
       Map<String, Object> fields =
           PlainJson.fields("reverted", reverted, "skipped", preview.skipped());
       if (namesChange) {
-        fields.put("change", written.toString());
+        fields.put("change", change);
       }
       cli.print(fields);
     } else {
       String effect =
-          isResumed ? " takes back this run, but not the earlier one" : " takes that back";
-      String back = namesChange ? "; kvcli undo --change " + written + effect : "";
-      cli.out().println("Reverted " + keys(reverted) + back);
+          isResumed && id.isEmpty()
+              ? " takes back this run, but not the earlier one"
+              : " takes that back";
+      String back = namesChange ? "; kvcli undo --change " + change + effect : "";
+      cli.out().println("Reverted " + Counts.keys(reverted) + back);
     }
     cli.out().flush();
   }
@@ -322,9 +367,5 @@ final class PlanRun {
     boolean isDone = result.findValuesAsText("obstacle").stream().noneMatch(REMOVABLE::contains);
     pendingRequests += isDone ? 0 : 1;
     return isDone;
-  }
-
-  private static String keys(long count) {
-    return count + (count == 1 ? " key" : " keys");
   }
 }

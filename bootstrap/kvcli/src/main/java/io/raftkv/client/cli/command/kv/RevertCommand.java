@@ -4,6 +4,7 @@ import io.raftkv.client.cli.context.CliContext;
 import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.io.Moment;
 import io.raftkv.client.cli.io.Revisions;
+import io.raftkv.client.cli.transport.CommandChange;
 import io.raftkv.client.cli.transport.KeyEncoding;
 import java.time.Duration;
 import java.time.Instant;
@@ -59,6 +60,12 @@ public final class RevertCommand implements Runnable {
   @Option(names = KeyEncoding.OPTION, description = KeyEncoding.HELP)
   private boolean base64;
 
+  @Option(
+      names = {CommandChange.SHORT_OPTION, CommandChange.OPTION},
+      paramLabel = "TEXT",
+      description = CommandChange.HELP)
+  private String message = "";
+
   public RevertCommand(CliContext cli) {
     this.cli = cli;
   }
@@ -88,8 +95,16 @@ public final class RevertCommand implements Runnable {
                 run.abandon();
               } else if (!run.resume(goal -> continues(goal, moment), RevertCommand::choices)) {
                 run.begin(
-                    new PlanFile.Goal(to, moment, keepCreated, Instant.now()),
-                    pages -> run.server().diff(prefix, moment, !dryRun, keepCreated, pages),
+                    new PlanFile.Goal(
+                        to,
+                        moment,
+                        keepCreated,
+                        Instant.now(),
+                        "",
+                        message.isEmpty() ? "revert to " + moment : message),
+                    pages ->
+                        run.server()
+                            .diff(prefix, moment, !dryRun || !cli.json(), keepCreated, pages),
                     RevertCommand::choices);
               }
             });

@@ -7,6 +7,7 @@ import io.raftkv.client.cli.io.FileErrors;
 import io.raftkv.client.cli.io.PlainJson;
 import io.raftkv.client.cli.io.TerminalText;
 import io.raftkv.client.cli.io.TextTable;
+import io.raftkv.client.cli.transport.CommandChange;
 import io.raftkv.client.cli.transport.HttpTransport;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,6 +45,12 @@ public final class TxnCommand implements Runnable {
   @Option(names = "--file", paramLabel = "PATH", description = "file to read the JSON from")
   private @Nullable Path file;
 
+  @Option(
+      names = {CommandChange.SHORT_OPTION, CommandChange.OPTION},
+      paramLabel = "TEXT",
+      description = CommandChange.HELP)
+  private String message = "";
+
   public TxnCommand(CliContext cli) {
     this.cli = cli;
   }
@@ -57,7 +64,7 @@ public final class TxnCommand implements Runnable {
     }
     JsonNode reply;
     try (HttpTransport server = cli.connect()) {
-      reply = server.call("POST", "/txn", body).orFail().json();
+      reply = server.writing(cli.change(message)).call("POST", "/txn", body).orFail().json();
     }
     if (cli.json()) {
       cli.out().println(reply);

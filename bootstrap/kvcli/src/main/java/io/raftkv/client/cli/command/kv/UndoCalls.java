@@ -7,16 +7,18 @@ import io.raftkv.client.cli.context.RetriedCalls;
 import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.io.Moment;
 import io.raftkv.client.cli.io.TerminalText;
+import io.raftkv.client.cli.transport.CommandChange;
 import io.raftkv.client.cli.transport.HttpReply;
 import io.raftkv.client.cli.transport.KeyEncoding;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.function.Consumer;
 
 /**
- * The requests of {@code changes}, {@code diff}, {@code revert} and {@code undo}. They outlast a
- * change of leader.
+ * The requests of the commands that read the history or write a plan. They outlast a change of
+ * leader.
  */
 final class UndoCalls implements AutoCloseable {
   private static final Duration OUTAGE_MAX = Duration.ofMinutes(1);
@@ -28,6 +30,7 @@ final class UndoCalls implements AutoCloseable {
   private boolean wasServed;
   private boolean isOlder;
   private boolean isStandby;
+  private int atomicChanges;
 
   UndoCalls(CliContext cli, KeyEncoding encoding) {
     this.encoding = encoding;
@@ -40,9 +43,13 @@ final class UndoCalls implements AutoCloseable {
   static InstantSource clockOf(CliContext cli) {
     return () -> {
       try (UndoCalls server = new UndoCalls(cli, KeyEncoding.of(false))) {
-        return server.send("GET", "/time", new byte[0]).storeTime();
+        return server.now();
       }
     };
+  }
+
+  Instant now() {
+    return send("GET", "/time", new byte[0]).storeTime();
   }
 
   /** Returns the identity of the store and of the user's root in it. */
@@ -52,10 +59,37 @@ final class UndoCalls implements AutoCloseable {
     if (!isOlder) {
       JsonNode json = reply.orFail().json();
       isStandby = json.path("standby").asBoolean();
+      atomicChanges = json.path("atomic_changes").asInt();
       return json.path("key_space").asText();
     }
     // An older server names no identity, so its address stands for one.
     return servers + " " + send("GET", "/auth/me", new byte[0]).json().findPath("root").asText();
+  }
+
+  KeyEncoding encoding() {
+    return encoding;
+  }
+
+  /** Returns the most keys of an atomic revert, by the response to {@link #keySpace}. */
+  int atomicChanges() {
+    return atomicChanges;
+  }
+
+  /** Returns whether the response to {@link #keySpace} was from a server before 1.3. */
+  boolean lacksChangeIds() {
+    return atomicChanges == 0;
+  }
+
+  /** Returns the id for a new change; empty if the server has no such ids. */
+  String beginChange() {
+    return lacksChangeIds()
+        ? ""
+        : send("POST", "/changes", new byte[0]).orFail().json().path("id").asText();
+  }
+
+  /** Makes the later writes belong to a change. */
+  void writing(CommandChange change) {
+    calls.writing(change);
   }
 
   /** Fails if the response to {@link #keySpace} has said that the store takes no writes. */
@@ -67,7 +101,7 @@ final class UndoCalls implements AutoCloseable {
     }
   }
 
-  /** Passes the changes of each page to the consumer, as an array. */
+  /** Passes each page of the differences from an earlier state to the consumer. */
   void diff(
       String prefix, Moment since, boolean values, boolean keepCreated, Consumer<JsonNode> pages) {
     String target =
@@ -75,6 +109,7 @@ final class UndoCalls implements AutoCloseable {
             + (since.time() == null ? "&revision=" + since.revision() : "&since=" + since.time())
             + "&values="
             + values
+            + (values && !lacksChangeIds() ? "&new_values=true" : "")
             + (keepCreated && !isOlder ? "&keep_created=true" : "")
             + "&cursor=";
     String cursor = "";
@@ -85,26 +120,55 @@ final class UndoCalls implements AutoCloseable {
           ((ObjectNode) change).put("obstacle", "maybe_created");
         }
       }
-      pages.accept(page.path("changes"));
+      pages.accept(page);
       cursor = page.path("next_cursor").asText();
     } while (!cursor.isEmpty());
   }
 
-  /** Passes what one change has done to the consumer, with old and new values, in pages. */
+  /** Passes what some changes have done to the consumer, with old and new values, in pages. */
   void diffOfChange(String prefix, String id, Consumer<JsonNode> pages) {
     String target = encoding.target("/diff?prefix=", prefix, "&values=true&change=" + id);
     String cursor = "";
     do {
       JsonNode page = call("GET", target + "&cursor=" + cursor, new byte[0], "changes");
-      pages.accept(page.path("changes"));
+      pages.accept(page);
       cursor = page.path("next_cursor").asText();
     } while (!cursor.isEmpty());
   }
 
-  /** Returns a page of recent changes. Each of the parameters begins with an ampersand. */
-  JsonNode changes(String prefix, String parameters) {
-    return call(
-        "GET", encoding.target("/changes?prefix=", prefix, parameters), new byte[0], "changes");
+  /** Returns the recent changes. Each of the parameters begins with an ampersand. */
+  ChangeRows changes(String prefix, String parameters) {
+    return rows(encoding.target("/changes?prefix=", prefix, parameters));
+  }
+
+  ChangeRows changesOfKey(String key) {
+    return rows(encoding.target("/changes?limit=20&key=", key, ""));
+  }
+
+  private ChangeRows rows(String target) {
+    return new ChangeRows(
+        cursor -> {
+          HttpReply reply = send("GET", target + "&by=change&cursor=" + cursor, new byte[0]);
+          boolean isOfOlder =
+              reply.json().path("error").asText().contains("unknown query parameter, by");
+          return isOfOlder
+              ? call("GET", target + "&cursor=" + cursor, new byte[0], "changes")
+              : read(reply, target, "changes");
+        });
+  }
+
+  /** Returns the number of keys that changes have written in the whole store; 0 if unknown. */
+  long keysChangedBy(ChangeIds changes) {
+    String target = "/changes?limit=0&change=" + changes;
+    if (send("GET", target, new byte[0]).json().path("code").asText().equals("several_shards")) {
+      return 0; // a revision without its shard means something only within the prefix
+    }
+    long keys = 0;
+    ChangeRows rows = rows(target);
+    for (JsonNode row = rows.next(); row != null; row = rows.next()) {
+      keys += ChangeRows.keys(row);
+    }
+    return keys;
   }
 
   JsonNode revert(byte[] body) {
@@ -112,7 +176,7 @@ final class UndoCalls implements AutoCloseable {
   }
 
   /** Returns the response. A server that has never responded gets no retry. */
-  private HttpReply send(String method, String target, byte[] body) {
+  HttpReply send(String method, String target, byte[] body) {
     out.flush(); // so that an error follows the lines of the earlier pages
     long began = System.nanoTime();
     HttpReply reply = calls.attempt(method, target, body);
@@ -130,7 +194,10 @@ final class UndoCalls implements AutoCloseable {
 
   /** Returns a response that has this array. */
   private JsonNode call(String method, String target, byte[] body, String array) {
-    HttpReply reply = send(method, target, body);
+    return read(send(method, target, body), target, array);
+  }
+
+  private static JsonNode read(HttpReply reply, String target, String array) {
     if (reply.status() == 404) {
       String missing = target.startsWith("/changes") ? "list of changes" : "diff and revert";
       throw new CliException(

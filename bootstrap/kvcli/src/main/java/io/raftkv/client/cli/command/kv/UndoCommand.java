@@ -4,7 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.client.cli.context.CliContext;
 import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.io.Moment;
+import io.raftkv.client.cli.io.Revisions;
+import io.raftkv.client.cli.transport.CommandChange;
 import io.raftkv.client.cli.transport.KeyEncoding;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +19,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "undo",
     description = {
-      "Takes back one change, and keeps the later ones. By default that is the newest change.",
+      "Takes back what one command has changed, and keeps later changes. By default that is the newest change.",
       "It shows the values as a diff, and asks. A key that has changed again is named and left alone; the exit code is then 1.",
       "If it stops, go on with --continue: the plan stays in $XDG_STATE_HOME/raftkv/undos until it is done."
     })
@@ -26,7 +29,8 @@ public final class UndoCommand implements Runnable {
   @Parameters(
       arity = "0..1",
       paramLabel = "PREFIX",
-      description = "only keys that begin with this text; default all keys")
+      description =
+          "only keys that begin with this text; default all keys. If it is a key, the default is that key's newest change")
   private String prefix = "";
 
   @Option(
@@ -39,8 +43,9 @@ public final class UndoCommand implements Runnable {
       names = "--change",
       paramLabel = "ID",
       description =
-          "the change with this revision, or this id in kvcli changes --json; also a list such as"
-              + " 4712,4715..4790")
+          "a CHANGE of kvcli changes, or a revision ("
+              + Revisions.OF_ETCD
+              + "); also a list such as 4712,4715..4790")
   private @Nullable String change;
 
   @Option(names = "--dry-run", description = "show the whole plan, and change nothing")
@@ -57,6 +62,12 @@ public final class UndoCommand implements Runnable {
 
   @Option(names = KeyEncoding.OPTION, description = KeyEncoding.HELP)
   private boolean base64;
+
+  @Option(
+      names = {CommandChange.SHORT_OPTION, CommandChange.OPTION},
+      paramLabel = "TEXT",
+      description = CommandChange.HELP)
+  private String message = "";
 
   public UndoCommand(CliContext cli) {
     this.cli = cli;
@@ -95,15 +106,32 @@ public final class UndoCommand implements Runnable {
                   throw new CliException(
                       CliException.REFUSED, "this prefix and store have no unfinished undo");
                 }
-                ChangeIds ids = named == null ? find(run.server(), at) : named;
-                run.begin(
-                    new PlanFile.Goal(ids.toString(), new Moment(at, 0), false, Instant.now()),
-                    pages ->
-                        ids.newestFirst()
-                            .forEach(id -> run.server().diffOfChange(prefix, id, pages)),
-                    UndoCommand::choices);
+                begin(run, named, at);
               }
             });
+  }
+
+  private void begin(PlanRun run, @Nullable ChangeIds named, @Nullable Instant at)
+      throws IOException {
+    UndoCalls server = run.server();
+    ChangeSearch search = new ChangeSearch(cli, server, prefix);
+    ChangeIds ids = named == null ? idOf(at == null ? search.newest() : search.at(at)) : named;
+    if (server.lacksChangeIds() && !ids.isSingleRevision()) {
+      throw new CliException(
+          CliException.REFUSED,
+          "the server's version undoes only one revision at a time; upgrade it, or begin with the newest revision");
+    }
+    search.printLimits(ids);
+    run.begin(
+        new PlanFile.Goal(
+            ids.toString(),
+            new Moment(at, 0),
+            false,
+            Instant.now(),
+            "",
+            ChangeSearch.messageOfUndo(ids.toString(), message)),
+        pages -> server.diffOfChange(prefix, ids.toString(), pages),
+        UndoCommand::choices);
   }
 
   private static String choices(PlanFile.Goal goal) {
@@ -112,33 +140,15 @@ public final class UndoCommand implements Runnable {
         + " with --continue, or give it up with --abandon";
   }
 
-  /** Finds the row with the time, or else the newest one, and says which it is. */
-  private ChangeIds find(UndoCalls server, @Nullable Instant at) {
-    ChangeSearch search = new ChangeSearch(server, prefix);
-    ChangeSearch.Found found = at == null ? search.newest() : search.at(at);
-    if (found == null) {
-      throw new CliException(
-          CliException.REFUSED,
-          at == null
-              ? "the history has no change of these keys"
-              : "the history has no such change; kvcli changes lists those that it has, with their times");
-    }
-    JsonNode row = found.row().json();
+  /** Says which change the search has found. */
+  private ChangeIds idOf(JsonNode row) {
     if (!row.has("id")) {
       throw UndoCalls.cannotUndo();
     }
     if (!cli.json()) {
-      cli.out().println(ChangeSearch.describe(row));
-    }
-    if (found.series().size() > 1) {
-      ChangeIds all = new ChangeIds();
-      found.series().forEach(step -> all.add(step.ids().toString()));
+      cli.out().println(ChangeRows.describe(row));
       cli.out().flush();
-      cli.err()
-          .println(
-              "Warning: this may be only one of %s steps, as of an import; --change %s undoes all of them"
-                  .formatted(found.series().size(), all));
     }
-    return found.row().ids();
+    return new ChangeIds().add(row.path("id").asText());
   }
 }

@@ -10,8 +10,12 @@ import io.raftkv.terminal.TaskProgress;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** The import of a configuration file or a directory, whose keys are all in memory. */
@@ -38,13 +42,59 @@ public final class ConfigurationImport implements ImportCheck.Keys {
     return switch (ConfigurationFile.read(format, bytes, MEMORY_BYTES_MAX)) {
       case ConfigurationFile.Refused(int line, String reason) ->
           throw refusal("line %s of %s: %s".formatted(line, file, TerminalText.printable(reason)));
-      case ConfigurationFile.Read read ->
-          new ConfigurationImport(
-              read.entries().stream()
-                  .map(each -> key(before.concat(ByteString.copyFrom(each.key())), each.value()))
-                  .toList(),
-              read.losses());
+      case ConfigurationFile.Read read -> {
+        List<KeyState> keys = keysOf(read, before);
+        List<String> losses = new ArrayList<>(read.losses());
+        if (format == Format.YAML
+            && seemsOfSpring(file, read)
+            && ConfigurationFile.read(Format.SPRING, bytes, MEMORY_BYTES_MAX)
+                instanceof ConfigurationFile.Read resolved) {
+          Set<KeyState> typed = new HashSet<>(keys);
+          keysOf(resolved, before).stream()
+              .filter(key -> !typed.contains(key))
+              .findFirst()
+              .ifPresent(
+                  key ->
+                      losses.add(
+                          "Spring reads "
+                              + key.name()
+                              + " otherwise than it is typed; --format spring imports what Spring reads"));
+        }
+        yield new ConfigurationImport(keys, losses);
+      }
     };
+  }
+
+  private static List<KeyState> keysOf(ConfigurationFile.Read read, ByteString prefix) {
+    return read.entries().stream()
+        .map(each -> key(prefix.concat(ByteString.copyFrom(each.key())), each.value()))
+        .toList();
+  }
+
+  private static boolean seemsOfSpring(Path file, ConfigurationFile.Read read) {
+    return String.valueOf(file.getFileName()).startsWith("application")
+        || read.entries().stream()
+            .anyMatch(
+                each -> new String(each.key(), StandardCharsets.UTF_8).matches("spring[./].*"));
+  }
+
+  /** Reads a file of {@code kvcli export}, whose keys must all begin with the prefix. */
+  public static ConfigurationImport ofExport(Path file, FileChannel input, String prefix)
+      throws IOException {
+    refuseTooLarge(file, input.size() - input.position());
+    List<KeyState> keys = new ArrayList<>();
+    new FileImport(file, input, 0).forEach(keys::add);
+    for (KeyState key : keys) {
+      if (!key.key().startsWith(ByteString.copyFromUtf8(prefix))) {
+        throw refusal(
+            "the key "
+                + key.name()
+                + " does not begin with '"
+                + TerminalText.printable(prefix)
+                + "'");
+      }
+    }
+    return new ConfigurationImport(keys, List.of());
   }
 
   /** Reads each file below a directory as the value of a key that is the prefix and its path. */
@@ -70,8 +120,8 @@ public final class ConfigurationImport implements ImportCheck.Keys {
     return new CliException(CliException.USAGE, why + "; nothing was written");
   }
 
-  public int keys() {
-    return keys.size();
+  public List<KeyState> keys() {
+    return keys;
   }
 
   /** Returns sentences on what the source has besides the keys. */
@@ -84,7 +134,8 @@ public final class ConfigurationImport implements ImportCheck.Keys {
     keys.forEach(each);
   }
 
-  public void write(RaftKvStore to, TaskProgress progress) {
+  /** Writes keys without conditions. */
+  public static void write(List<KeyState> keys, RaftKvStore to, TaskProgress progress) {
     progress.setTotal(keys.size());
     for (int from = 0; from < keys.size(); from += to.keysAtOnce()) {
       progress.setDone(from);

@@ -91,7 +91,7 @@ public final class RaftKvStore implements LiveSource, CopyTarget {
   }
 
   /** Returns a key from the JSON of a list or a watch. */
-  static KeyState state(JsonNode json) {
+  public static KeyState state(JsonNode json) {
     ByteString key = bytes(json, "key", "key_base64");
     if (!json.has("value") && !json.has("value_base64")) {
       return KeyState.absent(key);
@@ -150,15 +150,6 @@ public final class RaftKvStore implements LiveSource, CopyTarget {
             : Base64.getUrlEncoder().encodeToString(key.toByteArray()) + "?key_encoding=base64url";
     HttpReply reply = call("HEAD", "/keys/" + name, NOTHING);
     return reply.status() != NOT_FOUND && reply.orFail().status() > 0;
-  }
-
-  /** Returns a key as it is now. Only a list shows its time to live with its value. */
-  public KeyState get(ByteString key) {
-    String name = Base64.getUrlEncoder().withoutPadding().encodeToString(key.toByteArray());
-    JsonNode entries =
-        read("/keys?values=true&key_encoding=base64url&start=" + name + "&end=" + name)
-            .path("entries");
-    return entries.isEmpty() ? KeyState.absent(key) : state(entries.get(0));
   }
 
   @Override

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.client.cli.Ended;
 import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.transport.CannedServer;
-import io.raftkv.client.cli.transport.CannedServer.Reply;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,24 +54,52 @@ final class ConfigurationImportTest {
   @Test
   void aDryRunShowsWhatWouldChange() throws IOException {
     String file = file("settings", "same=1\nother=new\nfresh=x\nttl=1\n");
-    try (CannedServer server =
-        CannedServer.responding(
-            request ->
-                Reply.ok(
-                    switch (request.strip().replaceFirst(".*&end=", "")) {
-                      case "c2FtZQ" -> "{\"entries\":[{\"value\":\"1\"}]}";
-                      case "b3RoZXI" -> "{\"entries\":[{\"value\":\"old\"}]}";
-                      case "dHRs" -> "{\"entries\":[{\"value\":\"1\",\"ttl_seconds\":9}]}";
-                      default -> "{}";
-                    }))) {
+    String stored =
+        """
+        {"entries":[{"key":"other","value":"old"},{"key":"same","value":"1"},
+                    {"key":"ttl","value":"1","ttl_seconds":9}]}""";
+    try (CannedServer server = CannedServer.http("127.0.0.1", stored)) {
       assertEquals(
           new Ended(
               0,
-              "change   other\n  -old\n  +new\ncreate   fresh\n  +x\nchange   ttl: it will no longer expire\n'%s' is sound: 1 to create, 2 to change, 1 unchanged\n"
+              "change   other\n  -old\n  +new\nchange   ttl: it will no longer expire\ncreate   fresh\n  +x\n'%s' is sound: 1 to create, 2 to change, 1 unchanged\n"
                   .formatted(file),
               ""),
           cli(server, "import", "--dry-run", "--format", "properties", file));
       assertEquals(List.of(), server.writes());
+    }
+  }
+
+  @Test
+  void writesOnlyWhatDiffersAndNamesTheRestOfAShortenedList() throws IOException {
+    String file = file("shop.yml", "admins: [ann]\nport: 2\n");
+    String stored =
+        """
+        {"entries":[{"key":"shop/admins/0","value":"ann"},{"key":"shop/admins/1","value":"bob"},
+                    {"key":"shop/other","value":"x"},{"key":"shop/port","value":"1"}]}""";
+    try (CannedServer server = CannedServer.http("127.0.0.1", stored)) {
+      assertTrue(
+          cli(server, "import", "--prefix", "shop", file)
+              .err()
+              .endsWith("removes them: shop/admins/1\n"));
+      assertEquals(List.of(batch("shop/port", "2")), server.writes());
+      assertEquals(
+          CliException.DIFFERENT,
+          cli(server, "import", "--prefix", "shop", "--dry-run", "--exit-code", file).code());
+      assertTrue(
+          cli(server, "import", "--prefix", "shop", "--delete", file)
+              .err()
+              .contains("1.3 or newer"));
+    }
+  }
+
+  @Test
+  void warnsIfSpringReadsAValueOtherwise() throws IOException {
+    String file = file("application.yml", "mode: 010\n");
+    try (CannedServer server = CannedServer.http("127.0.0.1", "{}")) {
+      assertTrue(cli(server, "import", file).err().contains("Spring reads mode otherwise"));
+      assertEquals("", cli(server, "import", "--format", "spring", file).err());
+      assertEquals(List.of(batch("mode", "010"), batch("mode", "8")), server.writes());
     }
   }
 
@@ -93,7 +120,7 @@ final class ConfigurationImportTest {
 
   @Test
   void aBadFileIsRefusedBeforeAnyRequest() throws IOException {
-    String bad = file(".env", "A=1\noops\n");
+    String bad = file(".env", "A=1\nno name\n");
     try (CannedServer server = CannedServer.http("127.0.0.1", "{}")) {
       assertEquals(
           new Ended(

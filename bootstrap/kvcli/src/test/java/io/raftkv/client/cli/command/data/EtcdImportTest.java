@@ -328,7 +328,7 @@ final class EtcdImportTest {
         "import                                        | 2 | name the FILE to import",
         "import --prefix a                             | 2 | go with --from-etcd URL",
         "import --from-etcd http://127.0.0.1:1 FILE    | 2 | do not go with --from-etcd",
-        "import --delete FILE                          | 2 | --delete goes with --from-etcd",
+        "import --delete FILE                          | 2 | add --all if you want that",
         "import --from-etcd ftp://127.0.0.1            | 2 | must be http or https",
         "import --from-etcd a,b                        | 2 | the address of one member",
         "import --from-etcd a --etcd-ca-cert x         | 2 | need https://",

@@ -15,11 +15,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests of {@code kvcli undo}. */
 final class UndoCommandTest {
+  private static final String ID = "1a3185c5f3e-5c1e77d20";
   private static final String PLAN =
       """
       {"changes":[
@@ -29,13 +28,15 @@ final class UndoCommandTest {
         {"key":"d","kind":"changed","old":{},"new":{},"obstacle":"changed"}]}""";
 
   @TempDir Path home;
-  private volatile String rows = row(7, 9, false);
+  private volatile String rows = row(7, 9);
+  private volatile String plan = PLAN;
+  private volatile String keySpace = "{\"atomic_changes\":1000}";
   private volatile Reply written =
       Reply.ok("{\"reverted\":3,\"skipped\":[],\"change_ids\":[\"12\"]}");
 
-  private static String row(int id, int second, boolean isStep) {
-    return "{'id':'%s','time':'%s','author':'ann','api_key':'ci','deleted':4,'bulk_delete':%s}"
-        .formatted(id, Instant.ofEpochSecond(second), isStep)
+  private static String row(int id, int second) {
+    return "{'id':'%s','time':'%s','author':'ann','api_key':'ci','deleted':4}"
+        .formatted(id, Instant.ofEpochSecond(second))
         .replace('\'', '"');
   }
 
@@ -45,7 +46,12 @@ final class UndoCommandTest {
           if (request.startsWith("GET /changes")) {
             return Reply.ok("{\"changes\":[" + rows + "]}");
           }
-          return request.startsWith("POST") ? written : Reply.ok(PLAN);
+          if (request.startsWith("POST /changes")) {
+            return Reply.ok("{\"id\":\"" + ID + "\"}");
+          }
+          return request.startsWith("POST")
+              ? written
+              : Reply.ok(request.startsWith("GET /revert") ? keySpace : plan);
         });
   }
 
@@ -58,7 +64,7 @@ final class UndoCommandTest {
   private static List<String> changesAskedFor(CannedServer server) {
     return server.requests().stream()
         .filter(request -> request.startsWith("GET /diff"))
-        .map(request -> request.replaceAll(".*change=([0-9:]+).*", "$1"))
+        .map(request -> request.replaceAll(".*change=([^&]+).*", "$1"))
         .toList();
   }
 
@@ -80,66 +86,56 @@ final class UndoCommandTest {
               "  +(1 bytes)",
               "skip     d: it has changed again since",
               "Plan for change 7: 1 to restore, 1 to reset, 1 to remove, 1 to skip",
-              "Reverted 3 keys; kvcli undo --change 12 takes that back"),
+              "Reverted 3 keys; kvcli undo --change " + ID + " takes that back"),
           ended.out().lines().toList());
       assertFalse(server.writes().getFirst().matches(".*(\"new\"|\"d\").*"));
     }
   }
 
   @Test
-  void aTimeNamesAllStepsOfADeletionButNoOtherChange() throws IOException {
-    rows = String.join(",", row(6, 11, true), row(5, 10, false), row(4, 10, true), row(3, 9, true));
+  void aTimeMustNameOneChange() throws IOException {
     try (CannedServer server = server()) {
-      assertEquals(0, run(server, "undo --dry-run --time 1970-01-01T00:00:09Z").code());
-      assertEquals(List.of("6", "4", "3"), changesAskedFor(server));
-      rows = row(2, 9, false) + "," + row(1, 9, false);
+      rows = row(2, 9) + "," + row(1, 9);
       assertTrue(run(server, "undo --time 1970-01-01T00:00:09Z").err().contains("Change 1 at"));
+      rows = "";
       assertTrue(run(server, "undo --time 1970-01-01T00:00:08Z").err().contains("no such change"));
       assertEquals(List.of(), server.writes());
     }
   }
 
-  private static String row(int id, int second, int written, int deleted) {
-    return "{'id':'%s','time':'%s','written':%s,'deleted':%s,'bulk_delete':%s}"
-        .formatted(id, Instant.ofEpochSecond(second), written, deleted, deleted > 1)
-        .replace('\'', '"');
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"", " --time 1970-01-01T00:00:10Z", " --time 1970-01-01T00:00:11Z"})
-  void anyStepNamesTheWholeDeletionEvenIfTheLastHasOneKey(String time) throws IOException {
-    rows =
-        String.join(
-            ",",
-            row(6, 12, 0, 0),
-            row(5, 11, 0, 1),
-            row(4, 10, 0, 500),
-            row(3, 9, 0, 500),
-            row(2, 8, 0, 1),
-            row(1, 8, 500, 0));
+  @Test
+  void saysWhatItCannotKnowOrDo() throws IOException {
     try (CannedServer server = server()) {
-      assertEquals("", run(server, "undo --dry-run" + time).err());
-      assertEquals(List.of("5", "4", "3"), changesAskedFor(server));
+      assertTrue(run(server, "undo --dry-run").err().contains("has no change id"));
+      plan = "{\"changes\":[]}";
+      assertTrue(run(server, "undo --yes").err().contains("nothing to undo"));
+      plan =
+          "{\"incomplete\":true,\"steps_of\":[\"x\"],\"changes\":[{\"key\":\"b\",\"kind\":\"created\",\"old\":null}]}";
+      Ended partly = run(server, "undo --yes");
+      assertEquals(1, partly.code());
+      assertTrue(
+          partly.err().matches("(?s).*dropped the first writes.*--change x undoes all.*"),
+          partly.err());
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"", " --time 1970-01-01T00:00:09Z", " --time 1970-01-01T00:00:11Z"})
-  void aStepOfAnImportNamesTheOthers(String time) throws IOException {
-    rows =
-        String.join(",", row(5, 13, 7, 0), row(4, 11, 500, 0), row(3, 9, 500, 0), row(2, 8, 1, 0));
+  @Test
+  void anOlderServerUndoesOneRevisionWithAWarning() throws IOException {
+    keySpace = "{}";
     try (CannedServer server = server()) {
-      String warning = run(server, "undo --dry-run" + time).err();
-      assertTrue(warning.contains("one of 3 steps, as of an import; --change 3..5 "), warning);
-      assertEquals(1, changesAskedFor(server).size());
+      assertTrue(run(server, "undo --yes --change 3..4").err().contains("one revision at a time"));
+      Ended ended = run(server, "undo --yes");
+      assertTrue(ended.err().contains("may be only one step"), ended.err());
+      assertTrue(ended.out().contains("--change 12 takes that back"), ended.out());
     }
   }
 
   @Test
   void takesListsOfChanges() throws IOException {
     try (CannedServer server = server()) {
-      assertTrue(run(server, "undo --dry-run --change 3:8,5,3..4").out().contains("3..5,3:8:"));
-      assertEquals(List.of("5", "4", "3", "3:8"), changesAskedFor(server));
+      assertTrue(
+          run(server, "undo --dry-run --change 3:8,etcd:6,3..4").out().contains("3..5,3:8:"));
+      assertEquals(List.of("3..5,3:8"), changesAskedFor(server));
       String many = "undo --dry-run --change 1001,1003,1005,1007,1009,1011,1013,1015";
       assertTrue(run(server, many).out().contains(",1013,…: "));
       for (String wrong : List.of("0", "5..4", "1,", "1..99999999", "x")) {
@@ -156,7 +152,7 @@ final class UndoCommandTest {
     try (CannedServer server = server()) {
       assertTrue(run(server, "undo --yes").err().contains("The plan stays in"));
       assertTrue(run(server, "undo --yes --change 8").err().contains("nothing was changed"));
-      rows = row(8, 10, false);
+      rows = row(8, 10);
       written = done;
       assertTrue(run(server, "undo --yes").err().contains("undo of change 7 with --continue"));
       assertEquals(2, run(server, "undo --yes --continue --change 7").code());

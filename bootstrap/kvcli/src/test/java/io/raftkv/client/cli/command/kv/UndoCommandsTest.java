@@ -179,37 +179,34 @@ final class UndoCommandsTest {
     }
   }
 
-  private static String change(int second, String author, int deleted) {
-    return "{'time':'%s','author':'%s','deleted':%s,'bulk_delete':%s,'key':'k','before':'%s'}"
-        .formatted(Instant.ofEpochSecond(second), author, deleted, deleted > 1, second)
+  private static String change(int second, int deleted) {
+    return "{'id':'%s','time':'%s','author':'ann','deleted':%s,'steps':3,'key':'k','before':'7','message':'a\\nb'}"
+        .formatted(second, Instant.ofEpochSecond(second), deleted)
         .replace('\'', '"');
   }
 
   @Test
-  void joinsTheStepsOfADeletionAcrossPagesAndOtherChanges() throws IOException {
-    String first =
-        "{\"next_cursor\":\"c\",\"changes\":["
-            + String.join(",", change(9, "ann", 200), change(9, "bob", 5), change(8, "ann", 500))
-            + "]}";
-    String second =
-        "{\"changes\":["
-            + String.join(",", change(8, "ann", 1), change(7, "ann", 500), change(2, "ann", 500))
-            + "]}";
+  void listsChangesAcrossPagesAlsoOfAnOlderServer() throws IOException {
+    String first = "{\"next_cursor\":\"c\",\"changes\":[" + change(9, 1200) + "]}";
+    String second = "{\"changes\":[" + change(8, 2) + "]}";
     try (CannedServer server =
         CannedServer.responding(
-            request -> CannedServer.Reply.ok(request.contains("cursor=c") ? second : first))) {
-      assertEquals(5, run(server, "", "changes").out().lines().count());
+            request ->
+                request.contains("&by=")
+                    ? new CannedServer.Reply(400, "{\"error\":\"unknown query parameter, by\"}")
+                    : CannedServer.Reply.ok(request.contains("cursor=c") ? second : first))) {
+      assertEquals(3, run(server, "", "changes").out().lines().count());
       for (String option : List.of("--limit 1", "--min-keys 1000")) {
         assertLinesMatch(
             List.of(
-                "TIME +AUTHOR +KEYS +BEFORE +FIRST KEY",
-                "\\S+ +ann +1200 deleted in 3 steps +7 +k"),
+                "TIME +AUTHOR +KEYS +BEFORE +FIRST KEY +CHANGE +MESSAGE",
+                "\\S+ +ann +1200 deleted in 3 steps +7 +k +9 +a.+b"),
             run(server, "", "changes " + option).out().lines().toList());
       }
       assertTrue(
           run(server, "", "changes /w== --base64-keys --json --limit 1")
               .out()
-              .contains("\"key\":\"aw==\",\"before\":\"7\",\"steps\":3"));
+              .contains("\"key\":\"aw==\""));
       assertEquals(2, run(server, "", "changes --min-keys 0").code());
     }
   }

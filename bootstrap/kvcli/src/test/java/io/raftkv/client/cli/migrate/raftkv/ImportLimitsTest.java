@@ -132,7 +132,7 @@ final class ImportLimitsTest {
     CannedServer stopped = CannedServer.http("127.0.0.1", "{}");
     stopped.close();
     Ended ended = importing(stopped, line("a", "1"), "--dry-run");
-    assertEquals("'-' is sound: 1 keys would be imported\n", ended.out());
+    assertEquals("'-' is sound: 1 key would be imported\n", ended.out());
     assertTrue(ended.err().startsWith("Only the file is checked"), ended.err());
   }
 
@@ -145,7 +145,7 @@ final class ImportLimitsTest {
     try (CannedServer server = CannedServer.http("127.0.0.1", "{}")) {
       assertEquals(new Ended(0, "Imported 3 keys from '-'\n", ""), importing(server, input));
       assertTrue(server.writes().getFirst().contains("\"ä\""));
-      assertEquals("Imported 1 keys from '-'\n", importing(server, input, "--skip", "4").out());
+      assertEquals("Imported 1 key from '-'\n", importing(server, input, "--skip", "4").out());
     }
   }
 }
