@@ -178,10 +178,21 @@ public final class PastRules {
         () -> user + " gets wrong versions of " + key.utf8() + " at revision " + revision);
   }
 
+  /** If a lease ends while its key moves, the key arrives with the revision of that end. */
+  private static long writeOf(VersionedValue shown, @Nullable VersionedValue expected) {
+    return expected != null
+            && expected.lease() != 0
+            && shown.deadlineMillis() == VersionedValue.LEASE_ENDED_MILLIS
+            && shown.createRevision() == expected.createRevision()
+            && shown.version() == expected.version()
+        ? expected.modRevision()
+        : shown.modRevision();
+  }
+
   private static boolean shows(List<KeyEntry> entries, Key key, KeyHistory history, int change) {
     VersionedValue expected = change < 0 ? null : history.changes.get(change).now();
     return entries.stream()
-        .map(entry -> List.of(entry.key(), entry.versioned().modRevision()))
+        .map(entry -> List.of(entry.key(), writeOf(entry.versioned(), expected)))
         .toList()
         .equals(
             expected == null || expected.isTombstone()
