@@ -138,7 +138,7 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /** Starts the initial members of a cluster, and waits until all are ready. */
-  Node[] startTogether(List<String> names, String... flags) throws IOException {
+  public Node[] startTogether(List<String> names, String... flags) throws IOException {
     List<String> all = new ArrayList<>(List.of(flags));
     all.add(
         names.stream()
