@@ -69,9 +69,9 @@ function targetOf(path, key, query, hasBody) {
 /**
  * Sends a request and returns the response if it is successful. Throws Refused for other responses,
  * and AbortError if the signal aborts. Requests time out unless they are patient. The key replaces
- * {key} in the path.
+ * {key} in the path. A write belongs to the change {id, message}, if one is given.
  */
-export async function ask(method, path, { key = '', query = {}, headers = {}, body, signal, patient } = {}) {
+export async function ask(method, path, { key = '', query = {}, headers = {}, body, signal, patient, change } = {}) {
   const { url, form } = targetOf(path, key, query, body !== undefined);
   const limits = [signal, patient ? null : AbortSignal.timeout(PATIENCE_MILLIS)].filter(Boolean);
   const shown = Object.keys(credential).length > 0;
@@ -79,7 +79,7 @@ export async function ask(method, path, { key = '', query = {}, headers = {}, bo
   try {
     response = await fetch(url, {
       method: form ? 'POST' : method,
-      headers: { ...credential, ...headers, ...(form && { 'X-HTTP-Method-Override': method }) },
+      headers: { ...credential, ...headers, ...labelOf(change), ...(form && { 'X-HTTP-Method-Override': method }) },
       body: form ?? body,
       signal: AbortSignal.any(limits),
       credentials: 'same-origin', // otherwise the browser would not send its client certificate
@@ -101,6 +101,10 @@ export async function ask(method, path, { key = '', query = {}, headers = {}, bo
     why.message = 'Your session had ended, so this was not done. Try again.';
   }
   throw why;
+}
+
+function labelOf(change) {
+  return change?.id && { 'X-Raft-Change': change.id, 'X-Raft-Message': encodeURIComponent(change.message) };
 }
 
 /** Sends a request with an optional JSON body, and returns the JSON of the response. */

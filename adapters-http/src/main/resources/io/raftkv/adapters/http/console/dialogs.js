@@ -1,8 +1,13 @@
 // Dialogs that ask questions, and messages about results.
 
 import { button, el, refill } from './dom.js';
+import { count, many } from './format.js';
 
 const NEWS_MILLIS = 6_000;
+const OFFER_MILLIS = 15_000;
+
+/** The most messages that are shown at once, besides faults. */
+const NEWS_MAX = 3;
 
 /** The number of fields created so far, from which each field gets a unique id. */
 let made = 0;
@@ -10,13 +15,17 @@ let made = 0;
 /** The element that shows messages. Screen readers read them aloud. */
 export const news = el('div', { class: 'news', role: 'status', 'aria-live': 'polite' });
 
-/** Shows a message, which disappears by itself unless it reports a fault. */
-export function tell(words, { fault = false } = {}) {
-  const item = el('p', { class: fault ? 'news-item bad' : 'news-item' }, words,
+/** Shows a message, which disappears by itself unless it reports a fault. An offer is a link or a button. */
+export function tell(words, { fault = false, offer = false } = {}) {
+  const item = el('p', { class: fault ? 'news-item bad' : 'news-item' }, words, offer,
     button('Dismiss', () => item.remove(), { look: 'plain' }));
   news.append(item);
+  [...news.querySelectorAll('.news-item:not(.bad)')].slice(0, -NEWS_MAX).forEach((old) => old.remove());
+  if (offer) {
+    offer.addEventListener('click', () => item.remove());
+  }
   if (!fault) {
-    setTimeout(() => item.remove(), NEWS_MILLIS);
+    setTimeout(() => item.remove(), offer ? OFFER_MILLIS : NEWS_MILLIS);
   }
 }
 
@@ -84,25 +93,39 @@ export function valuesOf(form) {
 /**
  * Asks a question in a dialog, and passes the values of its fields to act. If act fails, the dialog
  * shows the fault and keeps the values. Resolves to whether act succeeded, even if the dialog was
- * closed in the meantime: closing does not cancel act.
+ * closed in the meantime.
+ *
+ * An act that is stoppable also gets {signal, report}. Closing the dialog aborts the signal, and
+ * report(done, total) shows the progress. While any other act runs, the dialog offers no "Cancel".
  *
  * @param fields each the description of a field, or an element, or false
  */
-export function confirm({ title, text = null, fields = [], yes, danger = false, act = () => {} }) {
+export function confirm({ title, text = null, fields = [], yes, danger = false, stoppable = false, act = () => {} }) {
   return new Promise((answered) => {
     const fault = el('p', { class: 'fault', role: 'alert' });
     const go = el('button', { class: danger ? 'button danger' : 'button main' }, yes);
+    const cancel = button('Cancel', () => dialog.close());
+    const closing = new AbortController();
+    const progress = el('div', { role: 'status' });
+    const report = (done, total) => refill(progress,
+      el('progress', { value: done, max: total, 'aria-label': 'Progress' }), `${count(done)} of ${many(total, 'key')}`);
     const form = el('form', { submit },
-      text && el('p', {}, text), fields.map((each) => (!each || each instanceof Node ? each : field(each))), fault,
-      el('div', { class: 'actions' }, button('Cancel', () => dialog.close()), go));
-    const dialog = open(title, () => !go.disabled && answered(false), form);
+      text && el('p', {}, text), fields.map((each) => (!each || each instanceof Node ? each : field(each))), progress, fault,
+      el('div', { class: 'actions' }, cancel, go));
+    const dialog = open(title, () => {
+      closing.abort();
+      if (!go.disabled) {
+        answered(false);
+      }
+    }, form);
 
     async function submit(event) {
       event.preventDefault();
       go.disabled = true;
       refill(fault);
+      refill(cancel, stoppable ? 'Cancel' : 'Close');
       try {
-        await act(valuesOf(form));
+        await act(valuesOf(form), { signal: closing.signal, report });
         answered(true);
         dialog.close();
       } catch (refused) {
@@ -114,6 +137,7 @@ export function confirm({ title, text = null, fields = [], yes, danger = false, 
         }
       } finally {
         go.disabled = false;
+        refill(cancel, 'Cancel');
       }
     }
   });

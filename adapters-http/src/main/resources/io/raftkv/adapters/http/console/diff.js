@@ -10,8 +10,13 @@ const PAIRS_MAX = 4_000_000;
 /** The number of unchanged lines to show before and after each change. */
 const AROUND = 3;
 
-/** Returns an element that shows the differences between the old and the new bytes. */
+/** Returns an element that shows the differences between the old and the new bytes. Absent ones are null. */
 export function difference(old, now) {
+  if (old === null || now === null) {
+    const text = asText(old ?? now);
+    const shown = text ? text.split('\n') : [`(${size((old ?? now).length)})`];
+    return block(shown.map((line) => ({ kind: old === null ? 'ins' : 'del', text: line })));
+  }
   if (equal(old, now)) {
     return el('p', { class: 'empty' }, 'The two are the same.');
   }
@@ -21,7 +26,10 @@ export function difference(old, now) {
   }
   const laidOut = [asJson(before), asJson(after)];
   const [from, to] = laidOut.includes(null) || laidOut[0] === laidOut[1] ? [before, after] : laidOut;
-  const lines = near(compare(from.split('\n'), to.split('\n')));
+  return block(near(compare(from.split('\n'), to.split('\n'))));
+}
+
+function block(lines) {
   return el('div', { class: 'diff', tabindex: 0, role: 'group', 'aria-label': 'Differences' },
     lines.map(({ kind, text }) => el(kind, {}, text === '' ? ' ' : text)));
 }

@@ -2,6 +2,7 @@
 // the meantime.
 
 import { asHex, asJson, asText, brokenJson, fromHex, fromText, lineBreak } from './bytes.js';
+import { beginChange, tellWritten } from './change.js';
 import { difference } from './diff.js';
 import { confirm, field } from './dialogs.js';
 import { button, el, refill } from './dom.js';
@@ -215,9 +216,12 @@ export function editor({ entry, name, before = null, saved, dropped }) {
         return;
       }
       try {
-        const revision = await write(name(), bytes, base?.revision ?? 0, life.get());
+        const lifetime = life.get();
+        const change = await beginChange();
+        const revision = await write(name(), bytes, base?.revision ?? 0, lifetime, change);
         keep(null);
-        saved(revision);
+        tellWritten(`${base ? 'Saved' : 'Created'}, as revision ${revision}.`, change);
+        saved();
       } catch (refused) {
         if (refused.status !== 412) {
           throw refused;

@@ -70,6 +70,12 @@ export function lifeOf({ deadline, lease }) {
   return lease === null ? 'for ever' : 'as long as its lease';
 }
 
+/** Formats the author of a change: its user, and the API key after a slash. */
+export function authorOf(change) {
+  const { author, api_key: apiKey } = change;
+  return apiKey === undefined ? author ?? '–' : `${author}/${apiKey}`;
+}
+
 /** Formats the time of day. */
 export function time(millis) {
   return TIME.format(millis);

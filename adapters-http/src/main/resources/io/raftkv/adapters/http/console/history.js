@@ -1,8 +1,9 @@
 // Shows the changes of a key with their times and authors, as far back as the server keeps them.
 
 import { json } from './api.js';
+import { beginChange, tellWritten } from './change.js';
 import { difference } from './diff.js';
-import { confirm, tell } from './dialogs.js';
+import { confirm } from './dialogs.js';
 import { button, el, refill } from './dom.js';
 import { bytes as size, count, lifeOf } from './format.js';
 import { zonedTime } from './moment.js';
@@ -16,20 +17,19 @@ const KINDS = { delete: 'Deleted', expire: 'Expired', ttl: 'Time to live changed
 /** Stands for a key that does not exist. */
 const ABSENT = { bytes: new Uint8Array(), version: 0, revision: 0, deadline: null, lease: null };
 
-/** The section with the history of a key. An open history stays unchanged when the key changes. */
+/** The section with the history of a key. It stays unchanged while the user compares a version. */
 export class Past {
   #key;
   #mayWrite;
   #signal;
   #now = null;
-  /** The key at the time when its history was opened, or null while the history is closed. */
+  /** The key at the time when its history was read, or null before that. */
   #entry = null;
   #before = 0;
+  #isInUse = false;
   #note = el('div', { role: 'status' });
   #list = el('ol', { class: 'past' });
   #end = el('div', { class: 'end', role: 'status' });
-  #first = el('span', {});
-  #start = button('Show its history', () => this.#open(), { look: 'small' });
   node = el('section', { 'aria-labelledby': 'past' },
     el('div', { class: 'head' }, el('h2', { id: 'past' }, 'History')), this.#note,
     el('div', { class: 'card' }, this.#list, this.#end));
@@ -45,35 +45,29 @@ export class Past {
   show(entry) {
     const now = entry ?? ABSENT;
     this.#now = now;
-    if (this.#entry === null) {
-      refill(this.#first, now.version === 1 && 'This is its first value. ');
-      if (!this.#first.isConnected) {
-        refill(this.#end, this.#first, this.#start);
-      }
-    } else if (this.#entry.revision !== now.revision && !this.#note.hasChildNodes()) {
+    if (this.#entry?.revision === now.revision) {
+      return;
+    }
+    if (!this.#isInUse) {
+      this.#open();
+    } else if (!this.#note.hasChildNodes()) {
       refill(this.#note, el('p', { class: 'note' }, 'The key has changed since you opened this. ',
         button('Show its newest history', () => this.#open(), { look: 'small' })));
     }
   }
 
   #open() {
-    this.#entry = this.#now;
+    this.#entry = { ...this.#now };
+    this.#isInUse = false;
     this.#before = 0;
     refill(this.#note);
     refill(this.#list);
     return this.#more();
   }
 
-  #close() {
-    this.#entry = null;
-    refill(this.#note);
-    refill(this.#list);
-    refill(this.#end);
-    this.show(this.#now);
-  }
-
   async #more() {
     const entry = this.#entry;
+    this.#isInUse ||= this.#before > 0;
     refill(this.#end, 'Reading…');
     try {
       const page = await json('GET', 'history/{key}',
@@ -112,6 +106,7 @@ export class Past {
   }
 
   async #compare(body, revision, entry) {
+    this.#isInUse = true;
     try {
       const earlier = await readAt(this.#key, revision, this.#signal);
       refill(body, el('p', {}, 'What has changed since:'), difference(earlier.bytes, entry.bytes),
@@ -130,13 +125,15 @@ export class Past {
       yes: 'Bring it back',
       act: async () => {
         const life = { ttl: leftUntil(entry.deadline), lease: entry.lease };
-        await write(this.#key, earlier.bytes, entry.revision, life).catch((fault) => {
+        const change = await beginChange(`bring back version ${earlier.version}`);
+        await write(this.#key, earlier.bytes, entry.revision, life, change).catch((fault) => {
           throw fault.status === 412
             ? new Error('Somebody has changed the key meanwhile. Close this, look at its newest history, then decide.')
             : fault;
         });
-        tell(`Version ${earlier.version} is back.`);
-        this.#close();
+        tellWritten(`Version ${earlier.version} is back.`, change);
+        this.#isInUse = false;
+        this.show(this.#now);
       },
     });
   }

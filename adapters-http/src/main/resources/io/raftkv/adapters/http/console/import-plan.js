@@ -18,7 +18,8 @@ const COMPARED_AT_ONCE = 6;
 const OLD_BYTES_MAX = 16 * 1024 * 1024;
 
 /**
- * Returns {records, requests}, or throws BadLine for the first record that the server would refuse.
+ * Returns {records, divide}, where divide makes the requests for some records.
+ * Throws BadLine for the first record that the server would refuse.
  * Each record learns whether its key exists: true, false, or null if the user cannot find out.
  */
 export async function plan(records, prefix, signal) {
@@ -27,7 +28,7 @@ export async function plan(records, prefix, signal) {
   const isListable = ({ key, id }) => reaches(key) && id.length <= limits.max_key_size;
   const existing = await existingKeys(records.filter(isListable), signal);
   records.forEach((record) => (record.exists = isListable(record) ? existing.has(record.key) : null));
-  return { records, requests: requestsFor(records, limits) };
+  return { records, divide: (chosen) => requestsFor(chosen, limits) };
 }
 
 /** Tells each record whose key exists whether it expires and isUnchanged, and otherwise its old value. */
@@ -110,14 +111,14 @@ function putOf(fields) {
 }
 
 /** Sends one of the requests, and returns the new version of each of its keys. */
-export async function send({ records, isBatch }) {
+export async function send({ records, isBatch }, change) {
   if (isBatch) {
-    const { results } = await json('POST', 'batch', { body: { operations: records.map(({ fields }) => putOf(fields)) } });
+    const { results } = await json('POST', 'batch', { body: { operations: records.map(({ fields }) => putOf(fields)) }, change });
     return results.map(({ version }) => version);
   }
   // As text, a zero byte would take six bytes, and the server has room only for Base64.
   const [{ fields }] = records;
   const put = putOf({ key_base64: toBase64(bytesOf(fields, 'key')), value_base64: toBase64(bytesOf(fields, 'value')), ttl: fields.ttl });
-  const response = await ask('POST', 'import', { body: JSON.stringify(put), patient: true });
+  const response = await ask('POST', 'import', { body: JSON.stringify(put), patient: true, change });
   return [Number(response.headers.get('X-Raft-Version'))];
 }

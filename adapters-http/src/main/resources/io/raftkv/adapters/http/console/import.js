@@ -1,6 +1,7 @@
 // The page that imports a file: it checks the file, shows the effect, and asks.
 
 import { isLeft } from './api.js';
+import { beginChange, undoLink } from './change.js';
 import { isExport, parseConfiguration } from './configuration.js';
 import { field, tell } from './dialogs.js';
 import { difference } from './diff.js';
@@ -47,7 +48,7 @@ export function importPage(main, parameters, signal) {
       }
       refill(outcome, el('p', {}, keyText(file.name), ' is sound. Nothing is written yet.'),
         losses.map((loss) => el('p', { class: 'note' }, loss)));
-      new Import(planned, prefix, signal, { input, outcome, preview }).ask();
+      new Import(planned, file.name, prefix, signal, { input, outcome, preview }).ask();
     } catch (fault) {
       if (!isLeft(fault)) {
         refill(outcome, el('p', { class: 'verdict bad' }, 'Nothing was written. ',
@@ -85,6 +86,10 @@ function list(title, records) {
 class Import {
   #records;
   #requests;
+  #unchanged;
+  #name;
+  #change;
+  #isStopped = false;
   #folder;
   #signal;
   #page;
@@ -92,27 +97,27 @@ class Import {
   #created = 0;
   #overwritten = 0;
 
-  constructor({ records, requests }, prefix, signal, page) {
-    this.#records = records;
-    this.#requests = requests;
+  constructor({ records, divide }, name, prefix, signal, page) {
+    this.#records = records.filter((record) => !record.isUnchanged);
+    this.#unchanged = records.length - this.#records.length;
+    this.#requests = divide(this.#records);
+    this.#name = name;
     this.#folder = linkTo('keys', { prefix });
     this.#signal = signal;
     this.#page = page;
   }
 
   ask() {
-    const changing = this.#records.filter((record) => !record.isUnchanged);
-    const unchanged = this.#records.length - changing.length;
-    const [existing, fresh, hidden] = [true, false, null].map((exists) => changing.filter((record) => record.exists === exists));
+    const [existing, fresh, hidden] = [true, false, null].map((exists) => this.#records.filter((record) => record.exists === exists));
     const fact = (words, value) => el('div', {}, el('dt', {}, words), el('dd', {}, value));
     refill(this.#page.preview,
       el('dl', { class: 'facts' },
         fact('To create', count(fresh.length)), fact('To overwrite', count(existing.length)),
-        unchanged > 0 && fact('Unchanged', count(unchanged)),
+        this.#unchanged > 0 && fact('Unchanged', count(this.#unchanged)),
         hidden.length > 0 && fact('To create or overwrite', count(hidden.length)),
         fact('Size of the values', size(this.#records.reduce((sum, record) => sum + record.valueBytes, 0)))),
       el('div', { class: 'actions' },
-        button(`Import ${many(this.#records.length, 'key')}`, () => this.#run(), { look: 'main' }),
+        this.#records.length > 0 && button(`Import ${many(this.#records.length, 'key')}`, () => this.#run(), { look: 'main' }),
         el('a', { class: 'button', href: this.#folder }, 'Cancel')),
       list('Keys to overwrite', existing), list('Keys to create or overwrite: the console cannot look them up', hidden),
       list('Keys to create', fresh));
@@ -124,12 +129,14 @@ class Import {
     input.disabled = true;
     input.value = '';
     refill(outcome, el('p', {}, 'Importing… The import stops if you leave this page.'));
-    refill(preview, progress);
+    this.#isStopped = false;
+    refill(preview, progress, el('div', { class: 'actions' }, button('Stop', () => (this.#isStopped = true))));
     keep(progress);
     let fault = null;
     try {
-      for (; this.#sent < this.#requests.length && !this.#signal.aborted; this.#sent++) {
-        const versions = await send(this.#requests[this.#sent]);
+      this.#change ??= await beginChange(`import ${this.#name}`);
+      for (; this.#sent < this.#requests.length && !this.#signal.aborted && !this.#isStopped; this.#sent++) {
+        const versions = await send(this.#requests[this.#sent], this.#change);
         this.#created += versions.filter((version) => version === 1).length;
         this.#overwritten += versions.filter((version) => version !== 1).length;
         progress.value = this.#written();
@@ -150,18 +157,19 @@ class Import {
     const counts = `${count(this.#created)} created, ${count(this.#overwritten)} overwritten.`;
     const rest = this.#requests[this.#sent]?.records;
     const words = rest === undefined ? [`Imported ${many(this.#written(), 'key')}: ${counts}`] : [
-      'The import stopped at ', placeOf(rest[0]), `. ${fault?.message ?? 'You have left its page.'} `,
+      'The import stopped at ', placeOf(rest[0]), `. ${fault?.message ?? (this.#isStopped ? 'You have stopped it.' : 'You have left its page.')} `,
       `The server has confirmed ${count(this.#written())} of ${many(this.#records.length, 'key')}: ${counts}`,
       fault !== null && isInDoubt(fault) && ` The next ${many(rest.length, 'key')} may have been written, too.`,
     ];
     if (this.#signal.aborted) {
-      tell(el('span', {}, words), { fault: rest !== undefined });
+      tell(el('span', {}, words), { fault: rest !== undefined, offer: this.#written() > 0 && undoLink(this.#change) });
       return;
     }
     const show = el('a', { class: 'button', href: this.#folder }, 'Show the keys');
     refill(this.#page.outcome, el('p', { class: rest === undefined ? 'verdict good' : 'verdict bad' }, words));
     refill(this.#page.preview, el('div', { class: 'actions' },
-      rest !== undefined && button('Continue from there', () => this.#run(), { look: 'main' }), show));
+      rest !== undefined && button('Continue from there', () => this.#run(), { look: 'main' }), show,
+      this.#written() > 0 && undoLink(this.#change)));
     keep(rest === undefined ? null : show); // a new sign-in must not replace the report
     show.focus();
   }

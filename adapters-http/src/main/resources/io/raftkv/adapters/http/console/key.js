@@ -1,13 +1,15 @@
 // The page of one key, with its value, time to live and history.
 
 import { isLeft, json } from './api.js';
-import { attempt, confirm, copier, tell } from './dialogs.js';
+import { beginChange, tellWritten } from './change.js';
+import { attempt, confirm, copier } from './dialogs.js';
 import { button, el, keyText, linkTo, refill } from './dom.js';
 import { editor } from './editor.js';
 import { follow } from './events.js';
-import { count, lifeOf } from './format.js';
+import { authorOf, count, lifeOf } from './format.js';
 import { Past } from './history.js';
 import { lastStep, trail } from './keys.js';
+import { zonedTime } from './moment.js';
 import { fromField, toField } from './names.js';
 import { may, mayWrite, reaches } from './session.js';
 import { read, remove, setTimeToLive } from './store.js';
@@ -157,8 +159,8 @@ class KeyPage {
       return;
     }
     refill(this.#version, count(entry.version));
-    refill(this.#written, `revision ${count(entry.revision)} (etcd: ${count(entry.revision + 1)})`);
-    refill(this.#created, `revision ${count(entry.created)} (etcd: ${count(entry.created + 1)})`);
+    this.#showWrite(this.#written, entry.revision);
+    this.#showWrite(this.#created, entry.created);
     this.#lease.parentElement.hidden = entry.lease === null;
     refill(this.#lease, el('a', { href: linkTo('lease', { id: entry.lease ?? '' }) }, entry.lease));
     this.#value.show(entry.bytes);
@@ -167,6 +169,22 @@ class KeyPage {
       refill(this.#content, this.#facts, this.#value.node, this.#past.node);
     }
     this.#tick();
+  }
+
+  /** Shows when and by whom a revision was written, as far as the history knows that. */
+  async #showWrite(node, revision) {
+    if (node.dataset.revision === String(revision)) {
+      return;
+    }
+    node.dataset.revision = revision;
+    const numbers = `revision ${count(revision)} (etcd: ${count(revision + 1)})`;
+    refill(node, numbers);
+    const query = { limit: 1, before: revision + 1 };
+    const page = await json('GET', 'history/{key}', { key: this.#key, query, signal: this.#signal }).catch(() => null);
+    const event = page?.events[0];
+    if (event?.revision === revision && event.time && node.dataset.revision === String(revision)) {
+      refill(node, zonedTime(event.time), event.author && ` by ${authorOf(event)}`, el('small', {}, numbers));
+    }
   }
 
   /** Shows the buttons. Unchanged buttons stay, because one of them may have the focus. */
@@ -216,10 +234,7 @@ class KeyPage {
     refill(this.#content, editor({
       entry: this.#entry,
       name: () => this.#key,
-      saved(revision) {
-        tell(`Saved, as revision ${revision}.`);
-        leave();
-      },
+      saved: leave,
       dropped: leave,
     }));
   }
@@ -235,7 +250,9 @@ class KeyPage {
       }],
       yes: 'Set',
       act: async ({ ttl }) => {
-        await setTimeToLive(this.#key, ttl.trim() || '0s');
+        const change = await beginChange();
+        await setTimeToLive(this.#key, ttl.trim() || '0s', change);
+        tellWritten('The time to live is set.', change);
         attempt(() => this.#load());
       },
     });
@@ -252,8 +269,9 @@ class KeyPage {
       yes,
       act: async ({ name }) => {
         const to = fromField(name);
-        await json('POST', route, { body: { key: this.#key, to, mod_revision: revision } }).catch(explainConflict);
-        tell(done);
+        const change = await beginChange();
+        await json('POST', route, { body: { key: this.#key, to, mod_revision: revision }, change }).catch(explainConflict);
+        tellWritten(done, change);
         location.hash = linkTo('key', { key: to });
       },
     });
@@ -267,8 +285,9 @@ class KeyPage {
       yes: 'Delete',
       danger: true,
       act: async () => {
-        await remove(this.#key, revision).catch(explainConflict);
-        tell('Deleted.');
+        const change = await beginChange();
+        await remove(this.#key, revision, change).catch(explainConflict);
+        tellWritten('Deleted.', change);
         location.hash = linkTo('keys', { prefix: this.#key.slice(0, this.#key.lastIndexOf('/') + 1) });
       },
     });

@@ -1,13 +1,15 @@
 // The page that finds keys: in folders, as one list, or by a search.
 
 import { isLeft } from './api.js';
+import { asText } from './bytes.js';
+import { beginChange, tellWritten } from './change.js';
 import { attempt, busy, confirm, tell } from './dialogs.js';
 import { button, el, icon, keyText, linkTo, refill } from './dom.js';
 import { exportFolder } from './export.js';
-import { many } from './format.js';
+import { bytes as size, many } from './format.js';
 import { Folders, Search } from './listing.js';
 import { may } from './session.js';
-import { countFolder, removeFolder } from './store.js';
+import { countFolder, read, removeFolder } from './store.js';
 
 const TYPING_MILLIS = 200;
 const NAMES_ONLY = 'The search looks at names only, not at values.';
@@ -22,6 +24,9 @@ const ROWS = 200;
  * store for nothing.
  */
 const FEW = 10;
+
+/** The most characters of a value that a row shows. */
+const VALUE_CHARS_MAX = 120;
 
 /** Fills the page and returns its title. */
 export function keysPage(main, parameters, signal) {
@@ -93,9 +98,20 @@ async function askDelete(folder, signal) {
     text: keyText(folder),
     yes: 'Delete',
     danger: true,
-    act: async () => {
-      tell(`Deleted ${many(await removeFolder(folder), 'key')}.`);
-      if (!signal.aborted) { // the user may have gone elsewhere during a long deletion
+    stoppable: true,
+    act: async (_, { signal: closed, report }) => {
+      const change = await beginChange();
+      let deleted = 0;
+      let isWhole = false;
+      try {
+        report(0, keys);
+        isWhole = await removeFolder(folder, change, closed, (step) => report(deleted += step, keys));
+      } finally {
+        if (isWhole || deleted > 0) {
+          tellWritten(`Deleted ${many(deleted, 'key')}${isWhole ? '' : ', and stopped'}.`, change);
+        }
+      }
+      if (isWhole && !signal.aborted) { // the user may have gone elsewhere during a long deletion
         location.hash = linkTo('keys', { prefix: parent(folder) });
       }
     },
@@ -131,12 +147,15 @@ class List {
   #rows = el('ul', { class: 'rows' });
   #end = el('div', { class: 'end', role: 'status' });
   #near;
+  /** Reads the value of each row that comes into view. */
+  #visible = new IntersectionObserver((rows) => rows.forEach((row) => row.isIntersecting && this.#showValue(row.target)));
+  #keys = new WeakMap();
   node = el('div', { class: 'card' }, this.#rows, this.#end);
 
   constructor(signal) {
     this.#signal = signal;
     this.#near = new IntersectionObserver(([end]) => end.isIntersecting && this.#more(), { rootMargin: '400px' });
-    signal.addEventListener('abort', () => this.#near.disconnect());
+    signal.addEventListener('abort', () => [this.#near, this.#visible].forEach((observer) => observer.disconnect()));
   }
 
   /** Shows the results of a source from its start. */
@@ -147,6 +166,7 @@ class List {
     this.#waiting = [];
     this.#prefix = prefix;
     this.#text = text;
+    this.#visible.disconnect();
     refill(this.#rows);
     this.#more();
   }
@@ -176,11 +196,24 @@ class List {
   #row({ key, folder, keys }) {
     if (folder === undefined) {
       const shown = this.#text === '' ? key.slice(this.#prefix.length) || key : key;
-      return el('li', {}, el('a', { href: linkTo('key', { key }) }, icon('key'), keyText(shown)));
+      const row = el('li', { class: 'with-value' }, el('a', { href: linkTo('key', { key }) }, icon('key'), keyText(shown)));
+      this.#keys.set(row, key);
+      this.#visible.observe(row);
+      return row;
     }
     return el('li', {}, el('a', { href: linkTo('keys', { prefix: folder }) }, icon('folder'),
       keyText(folder.slice(this.#prefix.length)),
       keys !== null && el('small', {}, many(keys, 'key'))));
+  }
+
+  async #showValue(row) {
+    this.#visible.unobserve(row);
+    const entry = await read(this.#keys.get(row), this.#signal).catch(() => null); // the key's page reports a fault
+    if (entry !== null) {
+      const text = asText(entry.bytes);
+      row.append(el('span', { class: 'brief' },
+        text ? keyText(text.slice(0, VALUE_CHARS_MAX).replace(/\s+/g, ' ').toWellFormed()) : size(entry.bytes.length)));
+    }
   }
 
   /** Shows below the last row whether there are more. */

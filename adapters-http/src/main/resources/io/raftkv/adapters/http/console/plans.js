@@ -1,8 +1,11 @@
 // The plans of unfinished reverts, in the browser's database. They may have the last copy of old
 // values. Each record is one page of changes, with the key [owner, prefix, when, began, number].
+// The label of the plan's change lies under the number -1.
 
 import { json } from './api.js';
 import { current } from './session.js';
+
+const LABEL = -1;
 
 /** Returns the identity of the store and the user, to whom a plan belongs. */
 export async function planOwner() {
@@ -11,10 +14,10 @@ export async function planOwner() {
 }
 
 /** Saves all pages or none, and returns the plan as {owner, prefix, when, began}. */
-export async function savePlan(owner, prefix, when, pages) {
+export async function savePlan(owner, prefix, when, pages, change) {
   const began = Date.now();
-  await transact('readwrite', (store) => pages
-    .forEach((changes, number) => store.add(changes, [owner, prefix, when, began, number])));
+  await transact('readwrite', (store) => [change, ...pages]
+    .forEach((record, index) => store.add(record, [owner, prefix, when, began, index + LABEL])));
   return { owner, prefix, when, began };
 }
 
@@ -24,13 +27,28 @@ export async function savedPlans(owner) {
   return [...new Map(keys.map(([, prefix, when, began]) => [began, { owner, prefix, when, began }])).values()];
 }
 
-/** Passes each page to send, and deletes the page if send resolves to true. */
-export async function sendPages(plan, send) {
-  for (const key of await transact('readonly', (store) => store.getAllKeys(pagesOf(plan)))) {
+/** Returns the label of the plan's change, which an older plan lacks, and the number of keys that are left. */
+export async function describePlan(plan) {
+  const records = await transact('readonly', (store) => store.getAll(pagesOf(plan)));
+  const pages = records.filter(Array.isArray);
+  return { change: records.find((record) => !Array.isArray(record)), keys: pages.reduce((sum, page) => sum + page.length, 0) };
+}
+
+/** Passes each page to send until the signal aborts, and deletes the page if send resolves to true. */
+export async function sendPages(plan, signal, send) {
+  const pending = async () => (await transact('readonly', (store) => store.getAllKeys(pagesOf(plan))))
+    .filter((key) => key.at(-1) !== LABEL);
+  for (const key of await pending()) {
     const changes = await transact('readonly', (store) => store.get(key)); // another tab may have sent it
+    if (signal.aborted) {
+      return;
+    }
     if (changes && await send(changes)) {
       await transact('readwrite', (store) => store.delete(key));
     }
+  }
+  if ((await pending()).length === 0) {
+    await deletePlan(plan);
   }
 }
 

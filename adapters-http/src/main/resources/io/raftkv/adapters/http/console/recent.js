@@ -1,109 +1,35 @@
-// The list of a folder's recent changes, in which a user finds the state to go back to.
+// The list of a folder's recent changes, with one row for each command.
 
 import { json } from './api.js';
+import { changedKeys } from './changed-keys.js';
 import { button, el, keyText, named, refill } from './dom.js';
-import { count } from './format.js';
+import { authorOf, count } from './format.js';
 import { zonedTime } from './moment.js';
 import { frame } from './table.js';
 
 /**
- * @typedef {{id: string, time: string, author: string | null, api_key?: string, written: number,
- *     deleted: number, expired: number, bulk_delete: boolean, key: string, before: string, ids: string[]}} Change
+ * @typedef {{id: string, change?: string, time: string, author: string | null, api_key?: string, message?: string,
+ *     written: number, deleted: number, expired: number, steps?: number, incomplete?: boolean, key: string,
+ *     before: string}} Change
  * @typedef {{compare: (before: string) => void, undo: (change: Change) => void}} Actions
  */
 
-const COLUMNS = ['Time', 'Author', 'Keys', 'First key'];
+const COLUMNS = ['Time', 'Author', 'Message', 'Keys'];
 const SIZES = [1, 10, 100, 1000];
 
 /** The rows to show, and the most pages to read, for one click. */
 const AT_ONCE = 20;
 
-/** The longest pause between two bulk deletions that count as steps of one. */
-const STEP_PAUSE_MILLIS = 1000;
-
-/** The number of keys in a full step. After one, the deletion of a single key is a step too. */
-const STEP_KEYS = 500;
+/** The most keys whose values an open row shows. */
+const DIFFS_MAX = 50;
 
 /** @type {(method: string, path: string, options: object) => Promise<any>} */
 const request = json;
 
-/** @param {Change} change */
-function authorOf({ author, api_key: apiKey }) {
-  return apiKey === undefined ? author ?? '–' : `${author}/${apiKey}`;
-}
-
-/** Reads changes, and joins the steps of each deletion. A deletion waits until its first step is known. */
-class Listing {
-  #query;
-  #cursor = '';
-  #reached = Infinity;
-  /** @type {Change[]} */
-  #waiting = [];
-  /** @type {Map<string, Change>} */
-  #deletionsByAuthor = new Map();
-
-  /** @param {{prefix: string, min_keys: number}} query */
-  constructor(query) {
-    this.#query = query;
-  }
-
-  get hasMore() {
-    return this.#reached > -Infinity || this.#waiting.length > 0;
-  }
-
-  /** @param {AbortSignal} signal */
-  async *next(signal) {
-    for (let rows = 0, pages = 0; rows < AT_ONCE && pages < AT_ONCE && this.hasMore;) {
-      const [change] = this.#waiting;
-      if (change === undefined || this.#isOpen(change)) {
-        await this.#read(signal);
-        pages += 1;
-      } else {
-        this.#waiting.shift();
-        if (change.written + change.deleted + change.expired >= this.#query.min_keys) {
-          rows += 1;
-          yield change;
-        }
-      }
-    }
-  }
-
-  /** @param {AbortSignal} signal */
-  async #read(signal) {
-    const page = await request('GET', 'changes', { query: { ...this.#query, limit: 0, cursor: this.#cursor }, signal });
-    for (const change of page.changes) {
-      this.#add({ ...change, ids: [change.id] });
-    }
-    this.#cursor = page.next_cursor;
-    this.#reached = page.has_more ? this.#reached : -Infinity;
-  }
-
-  /** @param {Change} change */
-  #add(change) {
-    this.#reached = Date.parse(change.time);
-    const later = this.#deletionsByAuthor.get(authorOf(change));
-    if (change.bulk_delete && later && this.#isOpen(later) && (later.bulk_delete || change.deleted >= STEP_KEYS)) {
-      later.ids.push(change.id);
-      Object.assign(later, change,
-        { deleted: later.deleted + change.deleted, expired: later.expired + change.expired, ids: later.ids });
-      return;
-    }
-    if (change.bulk_delete || (this.#isOpen(change) && !(later?.bulk_delete && this.#isOpen(later)))) {
-      this.#deletionsByAuthor.set(authorOf(change), change);
-    }
-    this.#waiting.push(change);
-  }
-
-  /** @param {Change} change */
-  #isOpen(change) {
-    return change.deleted > 0 && change.written === 0 && Date.parse(change.time) - STEP_PAUSE_MILLIS <= this.#reached;
-  }
-}
-
 /**
- * Returns the section, and a function that fills it with the changes of a folder.
+ * Returns the section, its filter, and a function that fills the section with the changes of a folder.
  * @param {(prefix: string, before: string) => void} compare shows the diff against an earlier state
- * @param {(prefix: string, change: Change) => void} undo shows what one change has done
+ * @param {(prefix: string, change: Change) => void} undo shows the preview of one change's undo
  * @param {AbortSignal} signal
  */
 export function recentSection(compare, undo, signal) {
@@ -111,7 +37,7 @@ export function recentSection(compare, undo, signal) {
   let shown = new AbortController();
   const size = el('select', { id: 'recent-size', change: () => show(folder) },
     SIZES.map((keys) => el('option', { value: keys }, keys === 1 ? 'Any size' : `At least ${count(keys)} keys`)));
-  const reach = el('p', {});
+  const reach = el('p', { class: 'quiet' });
   const table = el('div', {});
 
   /** @param {string} prefix */
@@ -120,37 +46,41 @@ export function recentSection(compare, undo, signal) {
     shown.abort();
     shown = new AbortController();
     const wanted = AbortSignal.any([signal, shown.signal]);
-    const listing = new Listing({ prefix, min_keys: Number(size.value) });
-    refill(table, tableOf(listing,
+    refill(table, tableOf({ prefix, min_keys: Number(size.value) },
       { compare: (before) => compare(prefix, before), undo: (change) => undo(prefix, change) }, wanted));
     request('GET', 'stats', { signal: wanted }).then(
       ({ history_since: since }) => refill(reach, since && `The history reaches back to ${zonedTime(since)}.`),
       () => refill(reach)); // the table reports a server that fails
   }
 
-  const node = el('section', { 'aria-labelledby': 'recent' },
-    el('div', { class: 'head' }, el('h2', { id: 'recent' }, 'Recent changes'), button('Refresh', () => show(folder))),
-    reach, el('div', { class: 'field' }, el('label', { for: size.id }, 'Size of a change'), size), table);
-  return { node, show };
+  const filter = [el('div', { class: 'field' }, el('label', { for: size.id }, 'Size of a change'), size),
+    button('Refresh', () => show(folder))];
+  return { node: el('section', { 'aria-label': 'Recent changes' }, table, reach), filter, show };
 }
 
 /**
- * @param {Listing} listing
+ * @param {{prefix: string, min_keys: number}} query
  * @param {Actions} actions
  * @param {AbortSignal} signal
  */
-function tableOf(listing, actions, signal) {
+function tableOf(query, actions, signal) {
   const rows = el('tbody', {});
   const end = el('div', { class: 'end', role: 'status' });
+  /** @type {string | undefined} */
+  let cursor = '';
 
   async function more() {
     refill(end, 'Reading…');
     try {
-      for await (const change of listing.next(signal)) {
-        rows.append(rowOf(change, actions));
+      for (let added = 0, pages = 0; added < AT_ONCE && pages < AT_ONCE && cursor !== undefined; pages++) {
+        /** @type {{changes: Change[], next_cursor?: string}} */
+        const page = await request('GET', 'changes', { query: { ...query, by: 'change', limit: AT_ONCE, cursor }, signal });
+        rows.append(...page.changes.map((change) => rowOf(change, query.prefix, actions, signal)));
+        added += page.changes.length;
+        cursor = page.next_cursor;
       }
-      refill(end, listing.hasMore ? button('Show earlier ones', more, { look: 'small' })
-        : `The history has no ${rows.hasChildNodes() ? 'earlier' : 'such'} changes.`);
+      refill(end, cursor === undefined ? `The history has no ${rows.hasChildNodes() ? 'earlier' : 'such'} changes.`
+        : button('Show earlier ones', more, { look: 'small' }));
     } catch (fault) {
       refill(end, el('span', { class: 'fault' }, /** @type {Error} */ (fault).message));
     }
@@ -162,17 +92,66 @@ function tableOf(listing, actions, signal) {
 
 /**
  * @param {Change} change
+ * @param {string} prefix
  * @param {Actions} actions
+ * @param {AbortSignal} signal
  */
-function rowOf(change, { compare, undo }) {
-  const { time, written, deleted, expired, ids, key, before } = change;
+function rowOf(change, prefix, actions, signal) {
+  const { time, message = '', written, deleted, expired, steps = 1, incomplete, key } = change;
   const counts = Object.entries({ written, deleted, expired })
     .filter(([, keys]) => keys > 0).map(([kind, keys]) => `${count(keys)} ${kind}`);
-  return named(el('tr', {},
-    el('td', {}, zonedTime(time)),
+  const cell = el('td', { colspan: COLUMNS.length + 1 });
+  const details = el('tr', { class: 'opened' }, cell);
+  const opener = el('button', { type: 'button', class: 'opener', 'aria-expanded': 'false' }, zonedTime(time));
+  const row = named(el('tr', { class: 'change', click: toggle },
+    el('td', {}, opener),
     el('td', {}, authorOf(change)),
-    el('td', {}, counts.join(', '), ids.length > 1 && ` in ${count(ids.length)} steps`),
-    el('td', {}, keyText(key)),
-    el('td', {}, button('Compare with before', () => compare(before), { look: 'small' }), ' ',
-      button('Undo only this…', () => undo(change), { look: 'small' }))), COLUMNS);
+    el('td', {}, keyText(message)),
+    el('td', {}, incomplete === true && 'at least ', counts.join(', '), steps > 1 && ` in ${count(steps)} steps`,
+      el('small', {}, keyText(key), written + deleted + expired > 1 && ', …')),
+    el('td', {}, button('Undo only this…', (/** @type {Event} */ event) => {
+      event.stopPropagation();
+      actions.undo(change);
+    }, { look: 'small' }))), COLUMNS);
+
+  function toggle() {
+    opener.setAttribute('aria-expanded', String(!details.isConnected));
+    if (details.isConnected) {
+      details.remove();
+    } else {
+      row.after(details);
+      showKeys(cell, change, prefix, actions, signal);
+    }
+  }
+
+  return row;
+}
+
+/**
+ * Shows what a change has done.
+ * @param {HTMLElement} cell
+ * @param {Change} change
+ * @param {string} prefix
+ * @param {Actions} actions
+ * @param {AbortSignal} signal
+ */
+async function showKeys(cell, change, prefix, actions, signal) {
+  refill(cell, 'Reading…');
+  try {
+    const keys = [];
+    let cursor = '';
+    do {
+      const query = { prefix, change: change.id, values: true, as_written: true, cursor };
+      /** @type {{changes: import('./changed-keys.js').KeyChange[], next_cursor: string}} */
+      const page = await request('GET', 'diff', { query, signal });
+      keys.push(...page.changes);
+      cursor = page.next_cursor;
+    } while (cursor && keys.length < DIFFS_MAX);
+    const total = cursor ? change.written + change.deleted + change.expired : keys.length;
+    refill(cell, changedKeys(keys.slice(0, DIFFS_MAX), total, false),
+      el('div', { class: 'actions' }, el('span', { class: 'quiet' }, `Change ${change.id}`),
+        button('Compare with before', () => actions.compare(change.before), { look: 'small' })));
+  } catch (fault) {
+    refill(cell, el('span', { class: 'fault' }, /** @type {Error} */ (fault).message));
+  }
 }

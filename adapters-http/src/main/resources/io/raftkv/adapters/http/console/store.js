@@ -3,6 +3,8 @@
 import { ask, json } from './api.js';
 import { fromBase64 } from './bytes.js';
 
+const STEP_KEYS = 500;
+
 /**
  * Reads a key as {bytes, version, revision, created, deadline, lease}, or null if it does not exist.
  * The deadline is a time of this machine's clock, or null if the key has none. The lease is an id,
@@ -48,18 +50,19 @@ function revisionOf(response) {
  * @param ttl a duration such as 30s, or null if the key has no deadline
  * @param lease the lease to which the key belongs from now on, or null
  */
-export async function write(key, bytes, revision, { ttl, lease }) {
+export async function write(key, bytes, revision, { ttl, lease }, change) {
   return revisionOf(await ask('PUT', 'keys/{key}', {
     key,
     query: { ...(ttl !== null && { ttl }), ...(lease !== null && { lease }) },
     headers: revision === 0 ? { 'If-None-Match': '*' } : { 'If-Match': `"${revision}"` },
     body: bytes,
+    change,
   }));
 }
 
 /** Deletes the key if it still has this revision. Otherwise the server refuses with 412. */
-export async function remove(key, revision) {
-  await ask('DELETE', 'keys/{key}', { key, headers: { 'If-Match': `"${revision}"` } });
+export async function remove(key, revision, change) {
+  await ask('DELETE', 'keys/{key}', { key, headers: { 'If-Match': `"${revision}"` }, change });
 }
 
 /** Returns the number of keys in a folder, as far as the user may see them. */
@@ -68,15 +71,37 @@ export async function countFolder(prefix, signal) {
   return total;
 }
 
-/** Deletes all keys of a folder and returns their number. A large folder may take long. */
-export async function removeFolder(prefix) {
-  const { deleted } = await json('DELETE', 'keys', { query: { prefix }, patient: true });
-  return deleted;
+/**
+ * Deletes the keys of a folder until the signal aborts, and passes the number of each step to
+ * counted. The last request is for the whole prefix, and so also takes what fits no batch.
+ * Resolves to whether all are deleted.
+ */
+export async function removeFolder(prefix, change, signal, counted) {
+  while (!signal.aborted) {
+    const page = await json('GET', 'keys', { query: { prefix, limit: STEP_KEYS } });
+    const body = { operations: page.keys.map((key) => ({ op: 'delete', key })) };
+    if (signal.aborted) {
+      break;
+    }
+    if (!page.has_more || !await json('POST', 'batch', { body, change }).catch(nullIfRefused)) {
+      counted((await json('DELETE', 'keys', { query: { prefix }, patient: true, change })).deleted);
+      return true;
+    }
+    counted(page.keys.length);
+  }
+  return false;
+}
+
+function nullIfRefused(fault) {
+  if (![400, 403, 413].includes(fault.status)) {
+    throw fault;
+  }
+  return null;
 }
 
 /** Sets the time to live of a key; 0s removes it. */
-export async function setTimeToLive(key, ttl) {
-  await ask('PUT', 'keys/{key}/ttl', { key, query: { ttl } });
+export async function setTimeToLive(key, ttl, change) {
+  await ask('PUT', 'keys/{key}/ttl', { key, query: { ttl }, change });
 }
 
 /**

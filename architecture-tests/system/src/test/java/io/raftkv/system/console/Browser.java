@@ -335,14 +335,32 @@ final class Browser implements AutoCloseable {
   }
 
   /** Leaves the page's POST requests unsent and without a response, until it is loaded again. */
-  void holdPosts() {
+  void holdPosts(String path) {
     driver.executeScript(
         """
         const ask = window.fetch;
-        window.fetch = (url, options) => options.method === 'POST'
-            ? new Promise(() => document.querySelector('dialog').append('POST is held'))
-            : ask(url, options);
-        """);
+        const released = new Promise((release) => (window.releasePosts = release));
+        window.fetch = (url, options) => {
+          if (options.method !== 'POST' || url.pathname !== arguments[0]) {
+            return ask(url, options);
+          }
+          document.querySelector('dialog')?.append('POST is held');
+          return released.then(() => ask(url, options));
+        };
+        """,
+        path);
+  }
+
+  void releasePosts() {
+    driver.executeScript("window.releasePosts()");
+  }
+
+  /** Opens the row of a list that has this text. */
+  void openRow(String text) {
+    use(
+        "return [...document.querySelectorAll('tr')].find((row) => row.innerText.includes(arguments[0]))?.querySelector('.opener')",
+        text,
+        WebElement::click);
   }
 
   void reload() {

@@ -1,6 +1,7 @@
 package io.raftkv.system.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.system.harness.InProcessServer;
@@ -112,8 +113,9 @@ final class ConsoleEditorIT {
     browser.awaitText("Last written");
     assertEquals("{\"size\":2}", user.value("config"));
 
-    browser.press("Show its history");
     browser.awaitText("It was made as revision");
+    browser.press("Version 1");
+    browser.awaitText("What has changed since:");
     user.put("config", "{\"size\":4}");
     browser.awaitText("The key has changed since you opened this.");
     browser.press("Show its newest history");
@@ -143,22 +145,22 @@ final class ConsoleEditorIT {
     user.put("undo/b", "new");
     user.put("undo/<b>", "new");
     user.openPage("key?key=undo/a");
-    browser.press("Show its history");
     browser.awaitText("by admin");
     browser.assertAccessible();
 
     user.openPage("undo?prefix=undo/");
+    browser.press("Go back to an earlier time…");
     browser.fill("Since", time);
     browser.choose("Keys that were created since", "Keep them");
     browser.press("Compare");
-    browser.awaitText("1 deleted, 1 changed, 0 created");
+    browser.awaitText("1 to restore, 1 to reset, 0 to remove");
     browser.choose("Keys that were created since", "Revert them too");
     browser.press("Compare");
-    browser.awaitText("1 deleted, 1 changed, 1 created");
+    browser.awaitText("1 to restore, 1 to reset, 1 to remove");
     browser.awaitText("undo/<b>");
     browser.assertAccessible();
     user.put("undo/b", "later");
-    browser.holdPosts();
+    browser.holdPosts("/revert");
     browser.press("Revert…");
     browser.press("Write the old values");
     browser.awaitText("POST is held");
@@ -173,9 +175,10 @@ final class ConsoleEditorIT {
     assertEquals("later", user.value("undo/b"));
 
     browser.advanceClock(Duration.ofDays(1)); // a duration goes by the store's time
+    browser.press("Go back to an earlier time…");
     browser.fill("Since", "1ms");
     browser.press("Compare");
-    browser.awaitText("0 deleted, 0 changed, 0 created");
+    browser.awaitText("0 to restore, 0 to reset, 0 to remove");
   }
 
   @Test
@@ -199,9 +202,11 @@ final class ConsoleEditorIT {
     browser.awaitNoText("lost/later");
     browser.awaitText("600 deleted in 2 steps");
     browser.awaitText("lost/<i>0");
+    browser.openRow("600 deleted");
+    browser.awaitText("550 more");
     browser.assertAccessible();
     browser.press("Compare with before");
-    browser.awaitText("600 deleted, 0 changed, 1 created");
+    browser.awaitText("600 to restore, 0 to reset, 1 to remove");
     browser.press("Revert…");
     browser.press("Write the old values");
     browser.awaitText("Reverted 601 keys, skipped 0");
@@ -239,6 +244,57 @@ final class ConsoleEditorIT {
   }
 
   @Test
+  void theMessageAfterAWriteOffersItsUndo() throws IOException {
+    user.put("offer/host", "db1");
+    user.openPage("keys?prefix=offer/");
+    browser.awaitText("db1");
+    browser.press("host");
+    browser.awaitText("by admin");
+    browser.press("Delete…");
+    browser.press("Delete");
+    browser.awaitText("Deleted.");
+    browser.press("Undo");
+    browser.awaitText("will be restored");
+    browser.press("Undo…");
+    browser.press("Write the old values");
+    browser.awaitText("Reverted 1 key, skipped 0");
+    assertEquals("db1", user.value("offer/host"));
+    assertEquals(200, user.call("DELETE", "/keys?prefix=offer/", "").status());
+  }
+
+  @Test
+  void aCancelledUndoStopsAndGoesOnAsTheSameChange() throws IOException {
+    for (int batch = 0; batch < 3; batch++) {
+      String puts =
+          IntStream.range(400 * batch, 400 * batch + 400)
+              .mapToObj(i -> "{\"op\":\"put\",\"key\":\"many/" + i + "\",\"value\":\"old\"}")
+              .collect(Collectors.joining(",", "{\"operations\":[", "]}"));
+      assertEquals(200, user.call("POST", "/batch", puts).status());
+    }
+    user.openPage("keys?prefix=many/");
+    browser.press("Delete folder…");
+    browser.press("Delete");
+    browser.awaitText("Deleted 1,200 keys.");
+    browser.press("Undo");
+    browser.press("Undo…");
+    browser.holdPosts("/revert");
+    browser.press("Write the old values");
+    browser.awaitText("POST is held");
+    browser.awaitText("0 of 1,200 keys");
+    browser.press("Cancel");
+    browser.awaitNoText("POST is held");
+    browser.releasePosts();
+    browser.awaitText("skipped 0, and stopped");
+    assertFalse(
+        user.call("GET", "/keys?prefix=many/&limit=1&count=true", "").text().contains("1200"));
+    browser.press("Continue…");
+    browser.press("Write the old values");
+    browser.awaitNoText("is unfinished");
+    browser.awaitText("1,200 written in");
+    assertEquals(200, user.call("DELETE", "/keys?prefix=many/", "").status());
+  }
+
+  @Test
   void aRevertDoesWhatTheFormShows() throws IOException {
     user.put("kept/old", "1");
     String since =
@@ -248,6 +304,7 @@ final class ConsoleEditorIT {
     user.put("kept/old", "2");
     user.put("kept/new", "3");
     user.openPage("undo?prefix=kept/");
+    browser.press("Go back to an earlier time…");
     browser.fill("Since", since);
     browser.press("Compare");
     browser.awaitText("will be deleted");
@@ -264,6 +321,7 @@ final class ConsoleEditorIT {
   @Test
   void aRepeatedHourNeedsItsOffset() {
     user.openPage("undo");
+    browser.press("Go back to an earlier time…");
     browser.setTimeZone("Europe/Berlin");
     browser.fill("Since", "2025-10-26 2:30");
     browser.press("Compare");
@@ -398,7 +456,6 @@ final class ConsoleEditorIT {
       assertEquals("second", user.value(path));
       user.call("PUT", "/keys/" + path, "by the watch");
       browser.awaitText("by the watch");
-      browser.press("Show its history");
       browser.press("Version 1");
       browser.awaitText("What has changed since:");
       browser.press("Delete…");
@@ -420,6 +477,7 @@ final class ConsoleEditorIT {
     assertEquals("typed", user.value(encoded("raw\n\377/a")));
     browser.press("raw0A\\xFF/");
     browser.press("Changes…");
+    browser.press("Go back to an earlier time…");
     browser.fill("Since", time);
     browser.press("Compare");
     browser.press("Revert…");
@@ -509,7 +567,6 @@ final class ConsoleEditorIT {
     browser.awaitText("first");
     user.call("POST", "/import", put.formatted("by the watch"));
     browser.awaitText("by the watch");
-    browser.press("Show its history");
     browser.press("Version 1");
     browser.awaitText("What has changed since:");
     browser.press("Delete…");

@@ -166,7 +166,7 @@ final class ConsoleIT {
       browser.resize(width);
       assertFits("overview", "m3" + domain);
       assertFits("keys?flat=true", key);
-      assertFits("key?key=" + key, "This is its first value.");
+      assertFits("key?key=" + key, "It was made as revision");
       assertFits("new-key?prefix=" + key, "Time to live");
       assertFits("leases", "A lease ends if nobody renews it");
       assertFits("access", name);
@@ -254,7 +254,7 @@ final class ConsoleIT {
     browser.assertAccessible();
     for (String text : hostile) {
       user.openKey("hostile/" + text);
-      browser.awaitText("This is its first value.");
+      browser.awaitText("It was made as revision");
       if (!text.contains("\0")) {
         browser.awaitText(text.strip());
       }

@@ -281,7 +281,7 @@ final class ConsolePagesIT {
     call("PUT", "/keys/shop%2Fdb%2Ftls", "no");
     signIn("admin");
     user.openPage("import?prefix=shop/");
-    browser.upload("File", Files.writeString(folder.resolve("bad.env"), "A=1\noops\n"));
+    browser.upload("File", Files.writeString(folder.resolve("bad.env"), "A=1\nno name\n"));
     browser.awaitText("The fault is in line 2. It is not NAME=value.");
 
     String yaml = "db:\n  port: 010\n  tls: no\nstädte: [Köln]\n";
