@@ -16,6 +16,8 @@ import io.raftkv.domain.changelog.ChangeEvent;
 import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.changelog.ChangeRecord;
 import io.raftkv.domain.changelog.KeyWrite;
+import io.raftkv.domain.command.ChangeId;
+import io.raftkv.domain.command.ChangeLabel;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
@@ -49,8 +51,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The files in {@code snapshot-13}, {@code batch-8} and {@code batch-9} stand for the disks of
- * users, and never change.
+ * The files in {@code snapshot-13} and the folders {@code batch-*} stand for the disks of users,
+ * and never change.
  */
 final class StandbyFormatsTest {
   private static final Path KEPT = Path.of("src/test/resources/snapshot-13");
@@ -241,6 +243,38 @@ final class StandbyFormatsTest {
   void aRestoredStandbyIsAPrimary() throws Exception {
     load(AppliedState::asRestored);
     assertNull(state.role().state());
+  }
+
+  @Test
+  void keptChangesHaveTheirLabels() throws Exception {
+    ChangeBatch plain = changes();
+    ChangeLabel label = new ChangeLabel(new ChangeId(900, 77), "grüß dich");
+    List<ChangeRecord> records =
+        plain.records().stream()
+            .map(
+                each ->
+                    new ChangeRecord(
+                        each.group(),
+                        each.end(),
+                        each.atMillis(),
+                        each.author(),
+                        each.keys(),
+                        each.events(),
+                        label))
+            .toList();
+    ChangeBatch labeled =
+        new ChangeBatch(
+            plain.storeId(),
+            plain.from(),
+            plain.to(),
+            plain.completeMillis(),
+            plain.end(),
+            records);
+    ChangeLogCodec codec = new ChangeLogCodec();
+
+    assertEquals(labeled, codec.decodeBatch(kept("../batch-12/changes-5")));
+    assertEquals(kept("../batch-12/changes-5"), ByteBuffer.wrap(codec.encode(labeled)));
+    assertEquals(plain, labeled.withoutLabels());
   }
 
   /** Returns a piece with the first two keys of {@link #changes}. */

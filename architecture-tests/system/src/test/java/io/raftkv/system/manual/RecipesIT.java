@@ -142,7 +142,7 @@ final class RecipesIT {
       page.prepare(
           "curl -f -X DELETE 'localhost:8080/keys?prefix=&all=true'; echo {bad >bad.jsonl");
       page.prepare(put("app/a", "one") + put("app/b", "two"));
-      page.runUntil("cat application.yml");
+      page.runUntil("cat shop.yml");
       page.prepare(put("shop/db/port", "8080"));
       page.runUntil("kvcli import all.jsonl");
       page.prepare("printf '{\"key\":\"logo\",\"value\":\"%02000000d\"}' 0 >all.jsonl");

@@ -70,6 +70,7 @@ final class ReleaseRecorder {
       for (int i = 0; i < 4; i++) {
         put(client, key, "filler", FILLER);
       }
+      writeChange(client, key, "behind the snapshot");
       put(client, key, "filler", "small again");
       put(client, key, "torn", "y".repeat(4_000));
       server.killHard();
@@ -94,8 +95,10 @@ final class ReleaseRecorder {
       expected.setProperty(ReleasedData.MEMBER + "." + ReleasedData.API_KEY, key);
       assertEquals(0, node.process().terminate());
       node = cluster.start(ReleasedData.MEMBER, withAuth("--storage.lease-checkpoint-interval=1s"));
+      writeChange(node.client(), key, "in the snapshot");
       checkpointLeases(node.client(), key);
       attachToNegativeLease(node.client(), key);
+      writeChange(node.client(), key, "behind the snapshot");
       put(node.client(), key, "behind", "the snapshot");
       node.process().killHard();
     }
@@ -114,6 +117,18 @@ final class ReleaseRecorder {
     Await.until(
         Duration.ofSeconds(30), "a snapshot has format 16", () -> backup(client, key)[7] >= 16);
     post(client, key, "/leases/a1/renew", "");
+  }
+
+  /** Writes two revisions as one change, in batches of format 12. */
+  private static void writeChange(ServerClient client, String key, String message)
+      throws IOException {
+    String id = postForField(client, 200, "/changes", "", "id", "X-API-Key", key);
+    String[] headers = {
+      "X-API-Key", key, "X-Raft-Change", id, "X-Raft-Message", message.replace(" ", "%20")
+    };
+    for (String name : List.of("change%2F1", "change%2F2")) {
+      assertEquals(201, client.put(name, message, headers).status());
+    }
   }
 
   /** Takes a snapshot of format 17, and writes a batch of format 11 behind it. */

@@ -94,6 +94,10 @@ record ReleasedData(Path folder) {
     return version().compareTo("1.0.0-timelines") >= 0;
   }
 
+  boolean hasLabels() {
+    return version().compareTo("1.3.0-labels") >= 0;
+  }
+
   boolean has(String part) {
     return Files.exists(folder.resolve(part + ".zip"));
   }

@@ -97,6 +97,11 @@ final class ReleasedFoldersIT {
       assertEquals(
           "hello", client.call("GET", "/keys/plain?revision=3", "", "X-API-Key", key).text());
     }
+    if (release.hasLabels()) {
+      String list =
+          client.call("GET", "/changes?by=change&prefix=change/", "", "X-API-Key", key).text();
+      assertTrue(list.contains("\"steps\":2") && list.contains("behind the snapshot"), list);
+    }
   }
 
   /**

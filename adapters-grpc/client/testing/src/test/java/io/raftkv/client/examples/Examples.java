@@ -1,6 +1,7 @@
 package io.raftkv.client.examples;
 
 import io.raftkv.client.AsyncKv;
+import io.raftkv.client.BlockingKv;
 import io.raftkv.client.ByteSequence;
 import io.raftkv.client.Comparison;
 import io.raftkv.client.Condition;
@@ -135,6 +136,13 @@ final class Examples {
                     Step.delete(KeyRange.prefix("drafts/8/")))
                 .otherwise(Step.read(KeyRange.prefix("paused/"))));
     use(result.read(result.succeeded() ? 1 : 0)); // with queue/8
+  }
+
+  static void changes(RaftKvClient client) {
+    BlockingKv change = client.beginChange("raise the pool");
+    change.put("db/pool/min", "10");
+    change.put("db/pool/max", "50");
+    use(change.changeId()); // for kvcli undo --change
   }
 
   static void leases(RaftKvClient client) {

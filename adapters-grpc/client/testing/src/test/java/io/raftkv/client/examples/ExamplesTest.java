@@ -61,6 +61,8 @@ final class ExamplesTest {
       Examples.transactions(client);
       Examples.transactions(client);
       Examples.orderedTransactions(client);
+      Examples.changes(client);
+      assertEquals("50", client.get("db/pool/max").orElseThrow().utf8());
       Examples.leases(client);
       assertTrue(client.get("workers/7").isEmpty());
       Examples.locks(client);

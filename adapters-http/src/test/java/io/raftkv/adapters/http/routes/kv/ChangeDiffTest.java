@@ -138,4 +138,86 @@ final class ChangeDiffTest extends HttpTestCase {
     assertEquals(List.of("lock"), result.findValuesAsText("obstacle"));
     assertEquals(before, keys());
   }
+
+  private String beginChange() throws IOException {
+    return json(post("/changes", "")).path("id").asText();
+  }
+
+  private void putIn(String change, String key, String value) throws IOException {
+    assertEquals(2, put("/keys/" + key, value, "X-Raft-Change: " + change).status() / 100);
+  }
+
+  @Test
+  void theWritesOfAChangeAreOneRowOnPagesOfAnySize() throws IOException {
+    String first = beginChange();
+    String second = beginChange();
+    put("/keys/a", "1", "X-Raft-Change: " + first, "X-Raft-Message: gr%C3%BC%C3%9F%0A%3Cb%3E");
+    for (int i = 0; i < 5; i++) {
+      putIn(second, "b" + i, "1");
+      putIn(first, "a" + i, "1");
+    }
+    put("/keys/alone", "1");
+
+    for (int limit : List.of(1, 2, 20)) {
+      List<String> rows = new ArrayList<>();
+      String cursor = "";
+      do {
+        JsonNode page = json(get("/changes?by=change&limit=" + limit + "&cursor=" + cursor));
+        for (JsonNode row : page.path("changes")) {
+          rows.add(
+              row.path("id").asText() + " " + row.path("written") + row.path("message").asText());
+        }
+        cursor = page.path("next_cursor").asText();
+      } while (!cursor.isEmpty());
+      assertEquals(List.of("12 1", first + " 6grüß\n<b>", second + " 5"), rows);
+    }
+    assertEquals(12, json(get("/changes")).path("changes").size());
+  }
+
+  @Test
+  void anUndoByIdLeavesTheWritesOfOthersBetweenTheSteps() throws IOException {
+    put("/keys/a", "old");
+    String change = beginChange();
+    putIn(change, "a", "1");
+    putIn(change, "b", "1");
+    put("/keys/b", "foreign");
+    put("/keys/c", "foreign");
+    putIn(change, "a", "2");
+    putIn(change, "d", "1");
+
+    JsonNode result = undo("change=" + change).getFirst();
+
+    assertEquals(List.of("b"), result.path("skipped").findValuesAsText("key"));
+    assertEquals(Map.of("a", "old", "b", "foreign", "c", "foreign"), keys());
+  }
+
+  @Test
+  void aListOfChangesGoesBackToTheStateBeforeTheFirst() throws IOException {
+    batch(write("a", "old"), write("b", "old"));
+    batch(remove("a"), remove("b"));
+    batch(write("a", "new"), write("b", "old"), write("c", "new"));
+
+    var _ = undo("change=2..3");
+
+    assertEquals(Map.of("a", "old", "b", "old"), keys());
+  }
+
+  @Test
+  void aDeletionInStepsIsOneChangeWithoutAnId() throws IOException {
+    server.live.writeLargeDeletion();
+    var _ = undo("change=4");
+    assertEquals(200, delete("/keys?prefix=k").status());
+
+    JsonNode row = json(get("/changes?by=change&limit=1")).at("/changes/0");
+    assertEquals(3_000, row.path("deleted").asInt(), row::toString);
+    var _ = undo("change=" + row.path("id").asText());
+    assertEquals(3_000, keys().size());
+  }
+
+  @Test
+  void aWriteWithABadIdOrMessageIsRefused() throws IOException {
+    assertEquals(400, put("/keys/a", "1", "X-Raft-Change: mine").status());
+    assertEquals(400, put("/keys/a", "1", "X-Raft-Message: " + "x".repeat(1_001)).status());
+    assertEquals(Map.of(), keys());
+  }
 }

@@ -220,6 +220,13 @@ final class WatchRouteTest extends HttpTestCase {
   }
 
   @Test
+  void aRevisionThatTheStoreHasNotReachedGets410() throws IOException {
+    put("/keys/a", "1");
+    assertError(410, "compacted", get("/watch?start_revision=3"));
+    assertError(410, "compacted", get("/watch", "Last-Event-ID: 2"));
+  }
+
+  @Test
   void compactedRevisionGets410() throws IOException {
     for (int i = 0; i < 60; i++) {
       put("/keys/a", "" + i);
