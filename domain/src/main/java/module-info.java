@@ -16,6 +16,7 @@ module io.raftkv.domain {
   exports io.raftkv.domain.dedup;
   exports io.raftkv.domain.hash;
   exports io.raftkv.domain.history;
+  exports io.raftkv.domain.label;
   exports io.raftkv.domain.lease;
   exports io.raftkv.domain.mvcc;
   exports io.raftkv.domain.ownership;

@@ -1,7 +1,7 @@
 package io.raftkv.application.api;
 
 import io.raftkv.application.trace.RequestTrace;
-import io.raftkv.domain.command.ChangeLabel;
+import io.raftkv.domain.label.ChangeLabel;
 import org.jspecify.annotations.Nullable;
 
 /**

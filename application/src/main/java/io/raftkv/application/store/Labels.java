@@ -3,8 +3,8 @@ package io.raftkv.application.store;
 import io.raftkv.application.log.GroupCommit;
 import io.raftkv.application.port.Environment;
 import io.raftkv.domain.BatchFormat;
-import io.raftkv.domain.command.ChangeId;
-import io.raftkv.domain.command.ChangeLabel;
+import io.raftkv.domain.label.ChangeId;
+import io.raftkv.domain.label.ChangeLabel;
 import org.jspecify.annotations.Nullable;
 
 /** Decides which label the writes of a request get in a group. Thread-safe. */

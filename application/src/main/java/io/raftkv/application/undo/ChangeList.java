@@ -8,7 +8,7 @@ import io.raftkv.application.api.kv.ChangesReply.Rows;
 import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.ReadFailure;
-import io.raftkv.domain.command.ChangeId;
+import io.raftkv.domain.label.ChangeId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -19,6 +19,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -148,7 +149,7 @@ public final class Diff {
 
   /** Revisions do not count: they differ between shards, and after an earlier undo. */
   static boolean areAlike(@Nullable VersionedValue one, @Nullable VersionedValue other) {
-    return one == null || other == null ? one == null && other == null : hasSameContent(one, other);
+    return (one == null || other == null) ? Objects.equals(one, other) : hasSameContent(one, other);
   }
 
   private static boolean hasSameContent(VersionedValue one, VersionedValue other) {

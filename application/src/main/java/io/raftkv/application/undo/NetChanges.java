@@ -22,8 +22,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all selected changes together have done to the keys of one of their revisions. It leaves out
- * the keys that a newer selected revision has touched, so each key belongs to one revision. For one
+ * The net effect of all selected changes on the keys of one of their revisions. It leaves out the
+ * keys that a newer selected revision has touched, so each key belongs to one revision. For one
  * request.
  */
 final class NetChanges {

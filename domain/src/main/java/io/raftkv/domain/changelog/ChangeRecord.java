@@ -1,8 +1,8 @@
 package io.raftkv.domain.changelog;
 
 import io.raftkv.domain.BatchFormat;
-import io.raftkv.domain.command.ChangeLabel;
 import io.raftkv.domain.key.StoredValue;
+import io.raftkv.domain.label.ChangeLabel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;

@@ -8,6 +8,7 @@ import io.raftkv.domain.access.LeaseOwner;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
+import io.raftkv.domain.label.ChangeLabel;
 import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.standby.StandbyCommand;
 import java.nio.ByteBuffer;

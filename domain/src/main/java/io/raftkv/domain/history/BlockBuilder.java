@@ -1,8 +1,8 @@
 package io.raftkv.domain.history;
 
-import io.raftkv.domain.command.ChangeLabel;
 import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.key.UnreadableValueException;
+import io.raftkv.domain.label.ChangeLabel;
 import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.mvcc.MemoryEstimate;
 import io.raftkv.domain.mvcc.VersionedValue;

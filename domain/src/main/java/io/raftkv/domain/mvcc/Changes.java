@@ -1,7 +1,7 @@
 package io.raftkv.domain.mvcc;
 
 import io.raftkv.domain.DomainOnly;
-import io.raftkv.domain.command.ChangeLabel;
+import io.raftkv.domain.label.ChangeLabel;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;

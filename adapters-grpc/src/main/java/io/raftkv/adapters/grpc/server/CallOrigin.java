@@ -6,7 +6,7 @@ import io.grpc.ServerCall;
 import io.raftkv.application.admission.ClientNetwork;
 import io.raftkv.application.fairness.ClientRequest;
 import io.raftkv.application.trace.RequestTrace;
-import io.raftkv.domain.command.ChangeLabel;
+import io.raftkv.domain.label.ChangeLabel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;

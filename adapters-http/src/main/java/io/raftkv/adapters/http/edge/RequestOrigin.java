@@ -6,7 +6,7 @@ import io.raftkv.adapters.http.options.TrustedProxies;
 import io.raftkv.application.admission.ClientNetwork;
 import io.raftkv.application.fairness.ClientRequest;
 import io.raftkv.application.trace.RequestTrace;
-import io.raftkv.domain.command.ChangeLabel;
+import io.raftkv.domain.label.ChangeLabel;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.HttpString;
 import java.net.InetAddress;

@@ -10,7 +10,7 @@ import io.raftkv.domain.changelog.ChangeEvent;
 import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.changelog.ChangeRecord;
 import io.raftkv.domain.changelog.KeyWrite;
-import io.raftkv.domain.command.ChangeLabel;
+import io.raftkv.domain.label.ChangeLabel;
 import io.raftkv.domain.shard.RangeTransfer;
 import io.raftkv.domain.shard.TransferredKey;
 import java.nio.BufferUnderflowException;

@@ -6,13 +6,13 @@ import static io.raftkv.adapters.storage.codec.PackedRecords.numberUpTo;
 import static io.raftkv.adapters.storage.codec.PackedRecords.putNumber;
 
 import io.raftkv.domain.changelog.ChangeEvent;
-import io.raftkv.domain.command.ChangeLabel;
 import io.raftkv.domain.history.HistoryRecord;
 import io.raftkv.domain.history.LazyValue;
 import io.raftkv.domain.history.Mark;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.key.Value;
+import io.raftkv.domain.label.ChangeLabel;
 import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.mvcc.VersionedValue;

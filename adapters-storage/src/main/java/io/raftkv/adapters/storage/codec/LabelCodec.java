@@ -1,7 +1,7 @@
 package io.raftkv.adapters.storage.codec;
 
-import io.raftkv.domain.command.ChangeId;
-import io.raftkv.domain.command.ChangeLabel;
+import io.raftkv.domain.label.ChangeId;
+import io.raftkv.domain.label.ChangeLabel;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 

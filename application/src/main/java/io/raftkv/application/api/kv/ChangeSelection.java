@@ -1,7 +1,7 @@
 package io.raftkv.application.api.kv;
 
-import io.raftkv.domain.command.ChangeId;
-import io.raftkv.domain.command.ChangeLabel;
+import io.raftkv.domain.label.ChangeId;
+import io.raftkv.domain.label.ChangeLabel;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

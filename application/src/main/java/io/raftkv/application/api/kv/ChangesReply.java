@@ -1,8 +1,8 @@
 package io.raftkv.application.api.kv;
 
-import io.raftkv.domain.command.ChangeId;
-import io.raftkv.domain.command.ChangeLabel;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.label.ChangeId;
+import io.raftkv.domain.label.ChangeLabel;
 import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;

@@ -4,7 +4,7 @@ import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.kv.Arrival;
 import io.raftkv.application.trace.RequestTrace;
 import io.raftkv.domain.access.AuthContext;
-import io.raftkv.domain.command.ChangeLabel;
+import io.raftkv.domain.label.ChangeLabel;
 import org.jspecify.annotations.Nullable;
 
 /**

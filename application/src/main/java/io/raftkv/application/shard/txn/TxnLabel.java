@@ -1,17 +1,17 @@
 package io.raftkv.application.shard.txn;
 
 import io.raftkv.application.shard.rpc.ShardRequest;
-import io.raftkv.domain.command.ChangeId;
-import io.raftkv.domain.command.ChangeLabel;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.TwoPhaseCommand;
+import io.raftkv.domain.label.ChangeId;
+import io.raftkv.domain.label.ChangeLabel;
 import io.raftkv.domain.shard.Mutation;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the history of each group is to say about a transaction over shards.
+ * The label that each group's history keeps for a transaction over shards.
  *
  * @param label null if some node knows no labels
  */

@@ -70,7 +70,7 @@ import io.raftkv.application.standby.StandbyService;
 import io.raftkv.application.trace.RequestTrace;
 import io.raftkv.application.watch.WatchObserver;
 import io.raftkv.domain.access.Action;
-import io.raftkv.domain.command.ChangeLabel;
+import io.raftkv.domain.label.ChangeLabel;
 import io.raftkv.simulation.engine.SeededRandom;
 import io.raftkv.simulation.engine.SimulatedExecutor;
 import io.raftkv.simulation.engine.SimulatedProcess;

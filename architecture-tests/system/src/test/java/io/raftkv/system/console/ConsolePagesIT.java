@@ -290,8 +290,8 @@ final class ConsolePagesIT {
     assertShownInOrder(
         "Unchanged", "shop/db/port", "8080", "010", "Keys to create", "shop/städte/0");
     assertReadable();
-    browser.press("Import 3 keys");
-    browser.awaitText("Imported 3 keys: 1 created, 2 overwritten.");
+    browser.press("Import 2 keys");
+    browser.awaitText("Imported 2 keys: 1 created, 1 overwritten.");
     assertEquals("010", user.value("shop%2Fdb%2Fport"));
   }
 

@@ -139,8 +139,9 @@ final class ModelledFolder {
   private void transact(String message) throws IOException, InterruptedException {
     String text =
         """
-        {"then":[{"op":"put","key":"%1$sx/a0","value":"t%2$s"},{"op":"put","key":"%1$sx/z1","value":"t%2$s"}]}""";
-    Path file = Files.writeString(directory.resolve("txn.json"), text.formatted(name, commands));
+        {"then":[{"op":"put","key":"%1$sx/a0","value":"t%2$s"},{"op":"put","key":"%1$sx/z1","value":"t%2$s"}]}"""
+            .formatted(name, commands);
+    Path file = Files.writeString(directory.resolve("txn.json"), text);
     assertEquals(0, run(-1, "txn", "--file", file.toString(), "-m", message).code);
   }
 

@@ -48,7 +48,7 @@ import java.util.function.LongSupplier;
 public final class UndoRoutes {
   private static final int EVENTS_MAX = 1_000;
 
-  /** As many as a transaction may have. */
+  /** The most changes in an atomic revert, as in a transaction. */
   private static final int ATOMIC_CHANGES_MAX = 1_000;
 
   /** The most bytes of JSON for an event, or for a change without its key and value. */

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 
 /** The keys of an export as YAML, JSON or properties, which are written only once all are known. */
 final class ConfigurationExport {
-  /** As much as an import takes. */
+  /** The largest export, which is also the largest import. */
   private static final int BYTES_MAX = 64 << 20;
 
   /** The memory of a key besides its name and value. */

@@ -1,4 +1,4 @@
-package io.raftkv.domain.command;
+package io.raftkv.domain.label;
 
 import java.util.HexFormat;
 import java.util.UUID;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ChangeId(long millis, long nonce) {
   /** The most that a write's time may lie before its id's, since the clocks of nodes differ. */
-  public static final long SKEW_MILLIS = CommandBatch.LATE_MILLIS;
+  public static final long SKEW_MILLIS = 5_000;
 
   private static final int MILLIS_BITS = 44;
   private static final int NONCE_BITS = 36;

@@ -1,10 +1,10 @@
-package io.raftkv.domain.command;
+package io.raftkv.domain.label;
 
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a writer says about a write, for the history: the change to which it belongs, and why.
+ * A writer's note for the history: the change to which a write belongs, and its reason.
  *
  * @param id null for a write that is a change of its own
  * @param message a text for people; empty if there is none
