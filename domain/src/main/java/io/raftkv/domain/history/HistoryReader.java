@@ -10,6 +10,8 @@ import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.mvcc.KeySpace;
 import io.raftkv.domain.mvcc.VersionedValue;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.NoSuchElementException;
@@ -314,16 +316,16 @@ public final class HistoryReader {
     }
     for (IndexSegment segment : index.segments().reversed()) {
       NavigableSet<Long> positions = new TreeSet<>();
-      for (KeyRange range : segment.from() < end ? ranges : List.<KeyRange>of()) {
-        visit(
-            segment,
-            range,
-            first,
-            false,
-            entry -> {
-              positions.add(entry.position());
-              return true;
-            });
+      if (segment.from() < end && segment.to() > first) {
+        // Many ranges may lie in one page, which is decoded only once.
+        wanted.parts().stream()
+            .flatMap(range -> segment.pagesOf(range, first).stream())
+            .filter(Collections.newSetFromMap(new IdentityHashMap<>())::add)
+            .forEach(
+                page ->
+                    entries(segment, page).stream()
+                        .filter(entry -> entry.position() >= first && wanted.contains(entry.key()))
+                        .forEach(entry -> positions.add(entry.position())));
       }
       for (long position : positions.headSet(end, false).reversed()) {
         HistoryRecord piece = at(position);
