@@ -162,7 +162,8 @@ public final class ChangeMerge {
     ChangeRecord written = parts.get(part);
     return (written != null && written.ordering() instanceof ChangeEvent.Resolved(_, long prepared))
         ? cursor.revision() >= prepared
-        : !input.hasUnread();
+        : input.first.end()
+            != ChangeBatch.End.PARTIAL; // the commit then waits, and all later writes
   }
 
   private boolean lacksPart(ChangeRecord record) {

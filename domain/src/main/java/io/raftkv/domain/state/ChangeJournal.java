@@ -6,6 +6,7 @@ import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.history.ChangeHistory;
 import io.raftkv.domain.history.EarlyEnd;
 import io.raftkv.domain.mvcc.Changes;
+import io.raftkv.domain.shard.TxnIntent;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -42,6 +43,13 @@ final class ChangeJournal {
   /** Forgets an intent, and returns the revision for {@link ChangeEvent.Resolved}. */
   long endIntent(UUID transaction) {
     return Objects.requireNonNullElse(prepared.remove(transaction), 0L);
+  }
+
+  /** Returns the revision at which the oldest of these intents began, as far as that is known. */
+  long leastPrepared(List<TxnIntent> open) {
+    return open.stream()
+        .map(intent -> prepared.getOrDefault(intent.id(), Long.MAX_VALUE))
+        .reduce(Long.MAX_VALUE, Math::min);
   }
 
   void endCommand(Changes changes) {

@@ -39,6 +39,12 @@ public final class GroupChangeLog {
   private final List<TransferJournal.Entry> transfers;
   private final boolean awaitsKeys;
 
+  /**
+   * The revision at which the oldest open intent began. A partial result ends there. Otherwise the
+   * merge would let later writes pass that transaction, and a restored time could lack it.
+   */
+  private final long leastPrepared;
+
   GroupChangeLog(KeyApplier keys, AppliedState view, ChangeBatch.End atEnd) {
     ShardOwnership ownership = keys.ownership();
     this.reader = keys.past().reader();
@@ -46,6 +52,10 @@ public final class GroupChangeLog {
     this.end = keys.history().end();
     this.now = ChangeCursor.afterEntry(view.revision(), view.appliedIndex());
     this.atEnd = atEnd;
+    this.leastPrepared =
+        atEnd == ChangeBatch.End.CURRENT
+            ? keys.journal().leastPrepared(ownership.intents().open())
+            : Long.MAX_VALUE;
     this.transfers = ownership.journal().after(0, KeyRange.ALL);
     // A shard that has given its keys back has none either, and only its transfers show that.
     this.awaitsKeys =
@@ -147,6 +157,7 @@ public final class GroupChangeLog {
     HistoryCursor cursor = reader.cursor(mark -> !from.covers(mark.cursor()));
     ChangeCursor at = from;
     long size = 0;
+    Cut atIntent = null;
     while (!at.covers(end.cursor())) {
       HistoryRecord next = cursor.next();
       if (next == null || !at.covers(next.from().cursor())) {
@@ -155,8 +166,12 @@ public final class GroupChangeLog {
       if (at.covers(next.to().cursor())) {
         continue;
       }
+      if (atIntent == null && at.revision() >= leastPrepared) {
+        atIntent = new Cut(records.size(), at, next.from());
+      }
       if (size >= bytesMax) {
-        return partial(group, records, at, next.from());
+        return partial(
+            group, records, atIntent != null ? atIntent : new Cut(records.size(), at, next.from()));
       }
       if (next.from().revision() != at.revision() || next.from().left() > 0) {
         return null;
@@ -181,7 +196,8 @@ public final class GroupChangeLog {
       size += record.approximateBytes();
       at = at.max(record.end());
       if (record.isPiece()) {
-        return partial(group, records, at, beginning);
+        return partial(
+            group, records, atIntent != null ? atIntent : new Cut(records.size(), at, beginning));
       }
     }
     return new GroupChanges(records, at.max(own(now)), atEnd, List.of());
@@ -197,8 +213,12 @@ public final class GroupChangeLog {
         && last.events().stream().anyMatch(ChangeEvent.Resolved.class::isInstance);
   }
 
-  private @Nullable GroupChanges partial(
-      long group, List<ChangeRecord> records, ChangeCursor to, Mark place) {
+  /** The end of a partial result, after so many records. */
+  private record Cut(int records, ChangeCursor to, Mark place) {}
+
+  private @Nullable GroupChanges partial(long group, List<ChangeRecord> records, Cut cut) {
+    ChangeCursor to = cut.to();
+    Mark place = cut.place();
     List<ChangeRecord> laterParts = new ArrayList<>();
     for (Mark resolved : reader.resolving(place.position(), to.revision())) {
       if (resolved.position() <= end.position()) {
@@ -218,7 +238,8 @@ public final class GroupChangeLog {
     // The search does not notice records that were dropped meanwhile.
     return reader.before(mark -> mark.position() > place.position()).position() > place.position()
         ? null
-        : new GroupChanges(records, to, ChangeBatch.End.PARTIAL, laterParts);
+        : new GroupChanges(
+            records.subList(0, cut.records()), to, ChangeBatch.End.PARTIAL, laterParts);
   }
 
   /**

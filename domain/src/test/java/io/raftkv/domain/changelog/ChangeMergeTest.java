@@ -123,4 +123,14 @@ final class ChangeMergeTest {
     round(1, record(1, 1, 20, "b"));
     assertNull(merge.finish(5, 1_000));
   }
+
+  @Test
+  void noWritePassesACommitThatWaitsEvenIfTheSecondRoundIsPartial() {
+    round(0, record(0, 1, 10, "p", new ChangeEvent.Committed(TXN, List.of(1L))));
+    round(1, record(1, 1, 20, "later"));
+    ChangeRecord last = record(1, 2, 30, "last");
+    merge.add(1, new GroupChanges(List.of(last), last.end(), ChangeBatch.End.PARTIAL, List.of()));
+
+    assertMerged("[]", ChangeBatch.End.PARTIAL);
+  }
 }

@@ -65,10 +65,8 @@ final class RestartedChangeLogTest {
     assertNull(fork.state.changeLog().after(0, seen, 1));
   }
 
-  @Test
-  void aTransactionThatWasOpenAtTheSnapshotFollowsTheEarlierChangesOfItsKeys() throws Exception {
-    UUID id = new UUID(1, 2);
-    Key key = Key.of("a");
+  /** Leaves an intent on the key, and one later write. Returns the revision before both. */
+  private long prepare(UUID id, Key key) {
     apply(
         replica,
         1,
@@ -85,6 +83,34 @@ final class RestartedChangeLogTest {
         new Command.TwoPhaseOp(
             new TwoPhaseCommand.Prepare(id, 0, KeyRanges.of(List.of(KeyRange.of(key))))),
         put("another"));
+    return deleted;
+  }
+
+  @Test
+  void aPartialResultEndsAtAnOpenIntent() {
+    UUID id = new UUID(1, 2);
+    long prepared = prepare(id, Key.of("a"));
+    apply(replica, 3, put("a1"), put("a2"));
+
+    assertEquals(prepared, readInSmallParts().revision());
+    assertEquals(prepared + 3, read(START).to().revision());
+    apply(replica, 4, new Command.TwoPhaseOp(new TwoPhaseCommand.Resolve(id, List.of())));
+    assertEquals(prepared + 3, readInSmallParts().revision());
+  }
+
+  private ChangeCursor readInSmallParts() {
+    ChangeCursor at = START;
+    for (int i = 0; i < 20; i++) {
+      at = Objects.requireNonNull(replica.state.changeLog().after(0, at, 1)).to();
+    }
+    return at;
+  }
+
+  @Test
+  void aTransactionThatWasOpenAtTheSnapshotFollowsTheEarlierChangesOfItsKeys() throws Exception {
+    UUID id = new UUID(1, 2);
+    Key key = Key.of("a");
+    long deleted = prepare(id, key);
     replica.restart();
     apply(
         replica,
