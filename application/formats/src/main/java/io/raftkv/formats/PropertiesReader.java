@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,7 +26,8 @@ final class PropertiesReader {
 
   static void read(String text, Entries entries) throws BadLine {
     List<Property> all = properties(text, entries);
-    boolean hasDocuments = all.stream().anyMatch(each -> SpringDocuments.isCondition(each.key));
+    boolean hasDocuments =
+        all.stream().anyMatch(each -> SpringDocuments.isCondition(each.key)) || overridesKey(all);
     for (Property each : all) {
       if (each.document > 0 && !hasDocuments) {
         entries.lose("the documents that Spring separates by #--- are imported as one");
@@ -35,6 +38,13 @@ final class PropertiesReader {
           path.isEmpty() ? each.key : entries.below(each.line, path, each.key),
           each.value);
     }
+  }
+
+  /** Returns whether a later document has a key of an earlier one. */
+  private static boolean overridesKey(List<Property> all) {
+    Map<String, Integer> documents = new HashMap<>();
+    return all.stream()
+        .anyMatch(each -> documents.computeIfAbsent(each.key, _ -> each.document) != each.document);
   }
 
   private static List<Property> properties(String text, Entries entries) throws BadLine {

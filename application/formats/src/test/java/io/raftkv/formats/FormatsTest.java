@@ -214,6 +214,7 @@ final class FormatsTest {
           """
           ENV        | A=`it's "b"`;BARE;export TOO # c;C=`x | A=it's "b" C=`x
           PROPERTIES | a=1;#---;b=2 | a=1 b=2
+          PROPERTIES | a=1;#---;a=2 | a=1 #1/a=2
           PROPERTIES | a=1;#---;spring.config.activate.on-profile=p;a=2 | a=1 #1/spring.config.activate.on-profile=p #1/a=2
           YAML       | a: on;---;spring.config:;  activate.on-profile: p | a=true #1/spring.config/activate.on-profile=p
           SPRING     | a: 0x1F;b: ~;c: [];d: 1.50;---;"[/x]": 'no' | a=31 b= c= d=1.5 #1/[/x]=no

@@ -39,8 +39,11 @@ public final class TerminalText {
     return utf8(bytes) != null;
   }
 
-  /** Returns the text with a question mark for each control character and line separator. */
+  /**
+   * Returns the text with a question mark for each control character, line separator, and mark that
+   * reorders text.
+   */
   public static String printable(String text) {
-    return text.replaceAll("[\\p{Cntrl}\u0080-\u009f\u2028\u2029]", "?");
+    return text.replaceAll("[\\p{Cntrl}\u0080-\u009f\u2028-\u202e\u2066-\u2069]", "?");
   }
 }

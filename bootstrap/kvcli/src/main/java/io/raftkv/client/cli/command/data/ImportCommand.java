@@ -259,6 +259,9 @@ public final class ImportCommand implements Runnable {
         formatName != null
             ? Format.named(formatName)
             : Format.detect(String.valueOf(file.getFileName()), Arrays.copyOf(head.array(), count));
+    if (format.equals(Optional.of(Format.SPRING)) && file.toString().endsWith(".properties")) {
+      return Format.PROPERTIES;
+    }
     String unknown = formatName != null ? formatName : "of " + file;
     return format.orElseThrow(
         () ->

@@ -11,6 +11,7 @@ import io.raftkv.client.cli.migrate.raftkv.ImportCheck;
 import io.raftkv.client.cli.migrate.raftkv.RaftKvStore;
 import io.raftkv.client.cli.transport.CommandChange;
 import io.raftkv.terminal.TaskProgress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +58,7 @@ final class SourceImport {
         names = "--if-state",
         paramLabel = "STATE",
         description =
-            "with --delete, write only if the prefix is as the dry run that printed STATE saw it")
+            "with --delete, write only if FILE and the prefix are as the dry run that printed STATE saw them")
     @Nullable String state;
 
     @Option(
@@ -82,8 +83,11 @@ final class SourceImport {
           source
               + " has no keys, so --delete would delete all; check it, or use kvcli delete --prefix; nothing was written");
     }
-    var _ = new ImportCheck(to, options.ignoreQuota).run(keys, prefix, options.delete);
+    check(to);
     try (SourceDiff diff = new SourceDiff(cli, keys.keys(), prefix)) {
+      if (Files.isDirectory(source)) {
+        diff.leaveOut(name -> name.startsWith(".") || name.contains("/."));
+      }
       if (options.dryRun || options.delete) {
         diff.show(options.dryRun);
       }
@@ -103,6 +107,22 @@ final class SourceImport {
         cli.out().flush();
         throw new CliException(CliException.DIFFERENT, "the store differs from '" + source + "'");
       }
+    }
+  }
+
+  private void check(RaftKvStore to) {
+    try {
+      var _ = new ImportCheck(to, options.ignoreQuota).run(keys, prefix, options.delete);
+    } catch (CliException error) {
+      if (!options.exitCode || error.exitCode() != CliException.NOT_AUTHORISED) {
+        throw error;
+      }
+      cli.hint("The keys are only compared, not checked for an import: " + error.text());
+      return;
+    }
+    if (options.delete && !to.limits().mayWriteAll(prefix)) {
+      cli.hint(
+          "Warning: your rights cover only a part of the prefix; keys that you may not read stay");
     }
   }
 

@@ -60,6 +60,11 @@ final class ChangeIds {
     return cut < 0 ? list : list.substring(0, cut) + ",…";
   }
 
+  /** Returns the ids, without the revisions. */
+  Set<String> ids() {
+    return Set.copyOf(ids);
+  }
+
   boolean isEmpty() {
     return count == 0 && ids.isEmpty();
   }

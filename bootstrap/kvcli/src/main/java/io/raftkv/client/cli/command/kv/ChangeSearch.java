@@ -1,12 +1,16 @@
 package io.raftkv.client.cli.command.kv;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.client.cli.command.kv.ChangeRows.Totals;
 import io.raftkv.client.cli.context.CliContext;
 import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.io.Counts;
+import io.raftkv.client.cli.transport.KeyEncoding;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -32,18 +36,17 @@ final class ChangeSearch {
     return UNDO + ChangeIds.shortened(changes) + (reason.isEmpty() ? "" : ": " + reason);
   }
 
-  /** Returns the newest change that is no expiry. If the prefix is a key, its own changes count. */
+  /** Returns the newest change that is no expiry. A key or folder of that very name comes first. */
   JsonNode newest() {
     JsonNode ofPrefix = firstWrite(server.changes(prefix, "&limit=20"));
     if (ofPrefix == null) {
       throw new CliException(CliException.REFUSED, "the history has no change of these keys");
     }
-    JsonNode own =
-        isFolder() || server.lacksChangeIds() ? null : firstWrite(server.changesOfKey(prefix));
+    JsonNode own = isFolder() || server.lacksChangeIds() ? null : newestOfName();
     JsonNode row = own == null ? ofPrefix : own;
     if (!row.path("id").equals(ofPrefix.path("id"))) {
       cli.hint(
-          "Note: this is the newest change of the key itself. A longer key, %s, has the newer change %s"
+          "Note: this is the newest change of the key or folder itself. A longer name, %s, has the newer change %s"
               .formatted(UndoCalls.key(ofPrefix), ofPrefix.path("id").asText()));
     }
     if (OF_UNDO.matcher(row.path("message").asText()).matches()) {
@@ -53,6 +56,13 @@ final class ChangeSearch {
               .formatted(ChangeRows.message(row), row.path("id").asText()));
     }
     return row;
+  }
+
+  private @Nullable JsonNode newestOfName() {
+    JsonNode ofKey = firstWrite(server.changesOfKey(prefix));
+    return ofKey != null || !server.encoding().equals(KeyEncoding.TEXT)
+        ? ofKey
+        : firstWrite(server.changes(prefix + "/", "&limit=20"));
   }
 
   private boolean isFolder() {
@@ -91,33 +101,57 @@ final class ChangeSearch {
     return whole == null ? row : whole;
   }
 
-  /** Says what an undo of these changes leaves, or cannot know. */
-  void printLimits(ChangeIds changes) {
+  /**
+   * Says what an undo of these changes leaves, or cannot know.
+   *
+   * @param isNamed whether the user has named the changes, and so may mean only a part of one
+   */
+  void checkLimits(ChangeIds changes, boolean isNamed) {
     if (server.lacksChangeIds()) {
       cli.hint(
           "Warning: the server's version does not link the steps of a command, so this may be only one step; upgrade it");
       return;
     }
-    String only = "&limit=0&change=" + changes;
-    long inside = 0;
+    Totals inside = Totals.NONE;
     boolean mayBeStep = false;
-    ChangeRows rows = server.changes(prefix, only);
+    Set<String> unknown = new TreeSet<>(changes.ids());
+    ChangeRows rows = server.changes(prefix, "&limit=0&change=" + changes);
     for (JsonNode row = rows.next(); row != null; row = rows.next()) {
-      inside += ChangeRows.keys(row);
+      inside = inside.plus(row);
+      unknown.remove(row.path("id").asText());
       mayBeStep |=
           !row.has("change") && (ChangeRows.keys(row) > 1 || row.path("id").asText().contains(":"));
+    }
+    if (!unknown.isEmpty() && inside.keys() > 0) {
+      throw new CliException(
+          CliException.REFUSED,
+          "the history has no change "
+              + String.join(",", unknown)
+              + " of these keys; nothing was changed");
     }
     if (mayBeStep && changes.isSingleRevision()) {
       cli.hint(
           "Note: this write has no change id. If it was one step of a larger command, as those of RaftKV before 1.3 were, the"
               + " history does not link the other steps; see kvcli changes, and give --change a list");
     }
-    long all = prefix.isEmpty() ? inside : server.keysChangedBy(changes);
-    if (all > inside && inside > 0) {
+    if (!prefix.isEmpty() && inside.keys() > 0) {
+      checkOutside(changes, inside, isNamed);
+    }
+  }
+
+  private void checkOutside(ChangeIds changes, Totals inside, boolean isNamed) {
+    Totals all = server.totalsOf(changes);
+    String whole = "kvcli undo --change " + ChangeIds.shortened(changes.toString());
+    if (!isNamed && inside.written() > 0 && all.deleted() > inside.deleted()) {
+      throw new CliException(
+          CliException.REFUSED,
+          "the change has also deleted keys outside of the prefix, as a rename does; %s undoes all of it, and with a PREFIX only that part; nothing was changed"
+              .formatted(whole));
+    }
+    if (all.keys() > inside.keys()) {
       cli.hint(
-          "Warning: the change has also written "
-              + Counts.keys(all - inside)
-              + " outside of the prefix, which this undo leaves");
+          "Warning: the change also has %s outside of the prefix, which this undo leaves; %s undoes all of it"
+              .formatted(Counts.keys(all.keys() - inside.keys()), whole));
     }
   }
 }

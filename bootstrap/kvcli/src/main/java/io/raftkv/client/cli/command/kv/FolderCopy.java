@@ -38,6 +38,11 @@ final class FolderCopy {
           .forEach(
               from,
               stored -> {
+                if (stored.isLock()) {
+                  cli.hint(
+                      "Note: " + stored.state().name() + " belongs to a lock, and is left out");
+                  return;
+                }
                 KeyState old = stored.state();
                 KeyState copy =
                     new KeyState(

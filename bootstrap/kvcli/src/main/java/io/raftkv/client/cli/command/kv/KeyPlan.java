@@ -107,7 +107,8 @@ final class KeyPlan {
           ? new CliException(CliException.REFUSED, conflict.text() + "; nothing was written")
           : stopped(conflict, written, change);
     } catch (CliException error) {
-      throw change.id().isEmpty() ? error : stopped(error, written, change);
+      boolean isUntouched = written == 0 && error.exitCode() == CliException.NOT_AUTHORISED;
+      throw isUntouched || change.id().isEmpty() ? error : stopped(error, written, change);
     }
   }
 

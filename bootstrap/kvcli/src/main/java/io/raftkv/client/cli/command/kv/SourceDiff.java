@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,8 @@ public final class SourceDiff implements AutoCloseable {
   private final UndoCalls server;
   private final Map<ByteString, KeyState> source = new LinkedHashMap<>();
   private final ByteString prefix;
+  private final Set<String> spared = new TreeSet<>();
+  private Predicate<String> isLeftOut = _ -> false;
   private final Map<ByteString, Long> different = new HashMap<>(); // with their revisions
   private final Set<ByteString> equal = new HashSet<>();
   private final List<String> leftInLists = new ArrayList<>();
@@ -64,6 +67,11 @@ public final class SourceDiff implements AutoCloseable {
   /** Makes the comparison print the first differences with their values, or all of them. */
   public void show(boolean all) {
     preview = new PlanPreview(cli, KeyEncoding.TEXT, PlanPreview.Words.IMPORT, all);
+  }
+
+  /** Names the keys below the prefix that the source cannot have. They are not deleted. */
+  public void leaveOut(Predicate<String> names) {
+    isLeftOut = names;
   }
 
   /** Compares the source's own keys, and warns of the elements that its lists no longer have. */
@@ -122,6 +130,10 @@ public final class SourceDiff implements AutoCloseable {
     deletions.forEach(deletion -> writes.add(List.of(deletion)));
     deleted = deletions.size();
     plan = writes;
+    if (!spared.isEmpty()) {
+      cli.out().flush();
+      cli.hint("Note: keys of locks and hidden files stay, such as " + String.join(", ", spared));
+    }
     writes.warnUnlessAtomic();
   }
 
@@ -132,6 +144,12 @@ public final class SourceDiff implements AutoCloseable {
         .forEach(
             prefix,
             stored -> {
+              if (isSpared(stored)) {
+                if (spared.size() < NAMED_MAX) {
+                  spared.add(stored.state().name());
+                }
+                return;
+              }
               hash.update(
                   (stored.key().size() + " " + stored.revision() + " ")
                       .getBytes(StandardCharsets.UTF_8));
@@ -139,6 +157,12 @@ public final class SourceDiff implements AutoCloseable {
               action.accept(stored);
             });
     return HexFormat.of().formatHex(hash.digest(), 0, STATE_BYTES);
+  }
+
+  private boolean isSpared(Stored stored) {
+    return !source.containsKey(stored.key())
+        && (stored.isLock()
+            || isLeftOut.test(stored.key().substring(prefix.size()).toStringUtf8()));
   }
 
   /** Returns false if the source does not have the key. */
@@ -187,19 +211,35 @@ public final class SourceDiff implements AutoCloseable {
     return equal.size() == source.size() && deleted == 0;
   }
 
-  /** Returns a checksum of the prefix as it was compared, which each write changes. */
+  /** Returns a checksum of the prefix as it was compared, followed by one of the source. */
   public String state() {
-    return state;
+    MessageDigest hash = SeenKeys.sha256();
+    for (KeyState key : source.values()) {
+      hash.update(
+          (key.key().size() + " " + key.bytes() + " " + key.ttlMillis() + " ")
+              .getBytes(StandardCharsets.UTF_8));
+      hash.update(key.key().toByteArray());
+      hash.update(Objects.requireNonNull(key.value()).toByteArray());
+    }
+    return state + HexFormat.of().formatHex(hash.digest(), 0, STATE_BYTES);
   }
 
   /** Fails if somebody has written to the prefix since the comparison. */
   public void requireUnchanged() {
-    requireState(readPrefix(_ -> {}));
+    requirePrefix(readPrefix(_ -> {}));
   }
 
   /** Fails unless the comparison has found this {@link #state}. */
   public void requireState(String expected) {
-    if (!state.equals(expected)) {
+    requirePrefix(expected);
+    if (!state().equals(expected)) {
+      throw new CliException(
+          CliException.REFUSED, "the file differs from that of the preview; nothing was written");
+    }
+  }
+
+  private void requirePrefix(String expected) {
+    if (!expected.startsWith(state)) {
       throw new CliException(
           CliException.REFUSED,
           "somebody has written to the prefix since the preview; kvcli changes shows who; nothing was written");

@@ -26,6 +26,12 @@ final class StoredKeys {
     ByteString key() {
       return state.key();
     }
+
+    /** Returns whether the key holds a lock or waits for one. Only its client may change it. */
+    boolean isLock() {
+      return state.lease() != 0
+          && key().endsWith(ByteString.copyFromUtf8("/" + Long.toString(state.lease(), 16)));
+    }
   }
 
   StoredKeys(UndoCalls server) {

@@ -157,16 +157,17 @@ final class UndoCalls implements AutoCloseable {
         });
   }
 
-  /** Returns the number of keys that changes have written in the whole store; 0 if unknown. */
-  long keysChangedBy(ChangeIds changes) {
+  /** Returns what changes have done in the whole store; nothing if that is unknown. */
+  ChangeRows.Totals totalsOf(ChangeIds changes) {
     String target = "/changes?limit=0&change=" + changes;
     if (send("GET", target, new byte[0]).json().path("code").asText().equals("several_shards")) {
-      return 0; // a revision without its shard means something only within the prefix
+      return ChangeRows.Totals
+          .NONE; // a revision without its shard means something only within the prefix
     }
-    long keys = 0;
+    ChangeRows.Totals keys = ChangeRows.Totals.NONE;
     ChangeRows rows = rows(target);
     for (JsonNode row = rows.next(); row != null; row = rows.next()) {
-      keys += ChangeRows.keys(row);
+      keys = keys.plus(row);
     }
     return keys;
   }

@@ -30,7 +30,7 @@ public final class UndoCommand implements Runnable {
       arity = "0..1",
       paramLabel = "PREFIX",
       description =
-          "only keys that begin with this text; default all keys. If it is a key, the default is that key's newest change")
+          "only keys that begin with this text; default all keys. If it is a key or a folder, the default is its own newest change")
   private String prefix = "";
 
   @Option(
@@ -121,7 +121,7 @@ public final class UndoCommand implements Runnable {
           CliException.REFUSED,
           "the server's version undoes only one revision at a time; upgrade it, or begin with the newest revision");
     }
-    search.printLimits(ids);
+    search.checkLimits(ids, named != null);
     run.begin(
         new PlanFile.Goal(
             ids.toString(),

@@ -136,4 +136,32 @@ final class ConfigurationImportTest {
       assertEquals(List.of(), server.requests());
     }
   }
+
+  private static final String WITH_LOCK =
+      """
+      {"atomic_changes":1000,"entries":[{"key":"d/.hidden","value":"1"},{"key":"d/a","value":"1"},
+       {"key":"d/job/a1","value":"","lease":"00000000000000a1"},{"key":"d/old","value":"1"}]}""";
+
+  @Test
+  void deleteSparesLocksAndTheKeysOfHiddenFiles() throws IOException {
+    var _ = file("d/a", "1");
+    try (CannedServer server = CannedServer.http("127.0.0.1", WITH_LOCK)) {
+      Ended ended = cli(server, "import", "--delete", "--dry-run", "--prefix=d", folder + "/d");
+      assertTrue(ended.out().startsWith("delete   d/old\n  -1\n'"), ended::toString);
+      assertTrue(ended.err().contains("d/.hidden, d/job/a1"), ended::toString);
+    }
+  }
+
+  @Test
+  void theStateOfAPreviewFitsOnlyItsFile() throws IOException {
+    try (CannedServer server = CannedServer.http("127.0.0.1", WITH_LOCK)) {
+      String state =
+          cli(server, "import", "--delete", "--dry-run", "--prefix=d", file("a.yml", "a: 2"))
+              .out()
+              .replaceAll("(?s).*--if-state (\\w+).*", "--if-state=$1");
+      Ended ended = cli(server, "import", "--delete", "--prefix=d", state, file("a.yml", "a: 3"));
+      assertTrue(ended.err().contains("the file differs"), ended::toString);
+      assertEquals(List.of(), server.writes());
+    }
+  }
 }

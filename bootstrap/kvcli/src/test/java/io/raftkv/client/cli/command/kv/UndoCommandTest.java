@@ -174,4 +174,34 @@ final class UndoCommandTest {
       assertTrue(run(server, "undo --abandon --yes").err().contains("no unfinished undo"));
     }
   }
+
+  @Test
+  void aListWithAnUnknownIdIsRefused() throws IOException {
+    try (CannedServer server = server()) {
+      rows = row(7, 9).replace("\"7\"", "\"" + ID + "\"");
+      Ended ended = run(server, "undo --yes --change " + ID + ",1a3185c5f3e-000000000");
+      assertTrue(ended.err().contains("no change 1a3185c5f3e-000000000 "), ended.err());
+      assertEquals(List.of(), server.writes());
+    }
+  }
+
+  @Test
+  void halfOfARenameIsUndoneOnlyOnPurpose() throws IOException {
+    String moved = row(7, 9).replace("\"deleted\":4", "\"written\":2,\"deleted\":%s");
+    try (CannedServer server =
+        CannedServer.responding(
+            request ->
+                Reply.ok(
+                    request.startsWith("GET /changes")
+                        ? "{\"changes\":["
+                            + moved.formatted(request.contains("prefix=new") ? 0 : 2)
+                            + "]}"
+                        : request.startsWith("GET /revert") ? keySpace : plan))) {
+      Ended found = run(server, "undo new/ --yes");
+      assertEquals(1, found.code());
+      assertTrue(found.err().contains("kvcli undo --change 7 undoes all"), found.err());
+      assertEquals(List.of(), server.writes());
+      assertEquals(0, run(server, "undo new/ --change 7 --dry-run").code());
+    }
+  }
 }
