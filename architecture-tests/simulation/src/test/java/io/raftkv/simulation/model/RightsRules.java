@@ -69,6 +69,9 @@ public final class RightsRules {
     User guest = users.user(SimulatedUser.GUEST.userName());
     boolean reads =
         guest != null && !guest.disabled() && guest.scope().contains(SimulatedUser.GUEST.key(0));
+    if (reads != reading.isHeld) {
+      simulator.trace().cluster(() -> "the guest may " + (reads ? "read" : "not read"));
+    }
     reading.note(reads);
     writing.note(guest != null && reads && guest.role() != Role.READ);
   }
@@ -79,6 +82,11 @@ public final class RightsRules {
     if (alsoReading) {
       reading.revoked(sentNanos);
     }
+  }
+
+  /** Returns whether the user has got the right to read at this time or later. */
+  boolean hasRegainedReading(SimulatedUser user, long sinceNanos) {
+    return user == SimulatedUser.GUEST && reading.heldNanos >= sinceNanos;
   }
 
   /** Returns whether the user lacked the right for all of this time. */

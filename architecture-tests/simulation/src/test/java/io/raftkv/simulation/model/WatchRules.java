@@ -137,6 +137,7 @@ public final class WatchRules {
       for (Key key : change.revisionKeys()) {
         simulator.check(
             !range.contains(key)
+                || rights.hasRegainedReading(user, change.nanos()) // perhaps between two pieces
                 || nextChange.getOrDefault(key, 0) > timeline.of(key).changeAt(change.revision()),
             () -> name + " gets revision " + change.revision() + " without " + key.utf8());
       }
