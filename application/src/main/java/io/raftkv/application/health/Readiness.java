@@ -152,6 +152,10 @@ public final class Readiness {
       String shard = byHealth == null ? shards.unavailableReason() : null;
       return shard == null ? byHealth : because("catching_up", shard);
     }
+    String withheld = replication.withheldVote();
+    if (withheld != null) {
+      return because("catching_up", withheld);
+    }
     return because(
         "catching_up",
         lag > LAG_MAX

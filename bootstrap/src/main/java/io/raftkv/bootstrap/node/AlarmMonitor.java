@@ -252,12 +252,12 @@ final class AlarmMonitor {
     return standby != null && standby.isStandby() ? standby.completeMillis() : Long.MAX_VALUE;
   }
 
-  /** Returns why the node gives no vote in a group that lacks a leader; null if there is none. */
+  /**
+   * Returns why the node gives no vote in some group, and confirms no read there; otherwise null.
+   */
   private @Nullable String withheldVote() {
     return groups.all().stream()
         .map(Group::replication)
-        .filter(
-            one -> one.withheldVote() != null && one.log().unavailableReason() == Refusal.NO_LEADER)
         .map(Replication::withheldVote)
         .filter(Objects::nonNull)
         .findFirst()

@@ -137,10 +137,12 @@ public final class VoteRecovery {
         longest = longest.orLater(new LogPosition(report.lastLogTerm(), report.lastLogIndex()));
       }
     }
-    serving.withholdsVote(silent.isEmpty() ? null : reason(silent));
     if (!silent.isEmpty()) {
-      logWaitingOnce(silent);
-    } else if (longest.isBefore(limit.required()) && !supervisor.hasDroppedLog()) {
+      reportWaiting(silent);
+      return;
+    }
+    serving.withholdsVote(null);
+    if (longest.isBefore(limit.required()) && !supervisor.hasDroppedLog()) {
       LOG.warn("no member has more than {}; the cluster continues from there", longest);
       supervisor.setVoteLimit(longest);
     }
@@ -160,12 +162,15 @@ public final class VoteRecovery {
             + ". If they are lost for good, see raftkv recover";
   }
 
-  /** Logs once which members this node waits for, after they have been silent for a second. */
-  private void logWaitingOnce(List<String> silent) {
+  /** Reports which members this node waits for, after they have been silent for a second. */
+  private void reportWaiting(List<String> silent) {
     if (!silent.equals(lastSilent)) {
       lastSilent = silent;
       logged = false;
-    } else if (!logged) {
+      return;
+    }
+    serving.withholdsVote(reason(silent));
+    if (!logged) {
       logged = true;
       LOG.warn("{}", reason(silent));
     }

@@ -205,6 +205,23 @@ final class SilentFaultsIT {
   }
 
   @Test
+  void aMovedMemberNamesTheCauseEvenIfTheLeaderStays(@TempDir Path folder) throws IOException {
+    ClusterProcesses cluster = CLUSTERS.open(new Loopback());
+    cluster.form(3);
+    ClusterNode leader = cluster.awaitLeader();
+    List<ClusterNode> others = cluster.nodes().stream().filter(node -> node != leader).toList();
+    ClusterNode moved = others.getFirst();
+    moved.stop();
+    Folders.copy(moved.folder(), folder.resolve("copy"));
+    Folders.copy(folder.resolve("copy"), moved.folder());
+    others.getLast().kill();
+    moved.restart();
+
+    assertNames(awaitAlarm(moved, "vote_withheld", PROMPTLY), "raftkv recover --confirm-move");
+    assertTrue(moved.client().get("/ready").body().contains("--confirm-move"));
+  }
+
+  @Test
   void aMovedMemberVotesOnceTheMoveIsConfirmed(@TempDir Path folder) throws IOException {
     ClusterProcesses cluster = CLUSTERS.open(new Loopback());
     cluster.form(3);
