@@ -184,14 +184,15 @@ public final class StatusGossip {
   }
 
   /**
-   * Returns whether this member, with the data by which it is known, answers at the address.
-   * Blocks.
+   * Returns whether this member, with the data by which it is known, answers at the address. A
+   * server that any member has found to be a duplicate does not count. Blocks.
    */
   public boolean isAt(String nodeId, String address) {
-    return memberAt(nodeId, address) != null;
+    PeerStatus report = memberAt(nodeId, address);
+    return report != null && !report.isRemoved();
   }
 
-  /** Returns the report by which {@link #isAt} holds; null if it does not. Blocks. */
+  /** Returns the report of a server with the member's data at the address, or null. Blocks. */
   public @Nullable PeerStatus memberAt(String nodeId, String address) {
     PeerStatus report = reportAt(address);
     return report != null

@@ -70,6 +70,11 @@ public record PeerStatus(
         && condition.alarms().stream().anyMatch(alarm -> alarm.code().equals("node_slow"));
   }
 
+  /** Returns whether the node stays out for good, as a removed member or as a duplicate. */
+  public boolean isRemoved() {
+    return Refusal.REMOVED.name().equalsIgnoreCase(unavailableReason);
+  }
+
   /** Returns whether the node takes no part in Raft because it cannot write its log. */
   public boolean lacksLog() {
     return Stream.of(Refusal.DISK_FULL, Refusal.LOG_STALLED, Refusal.LOG_FAILED)

@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.doAnswer;
+import static org.mockito.Mockito.doReturn;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.spy;
 import static org.mockito.Mockito.when;
 
 import io.raftkv.adapters.raft.group.CurrentReplica;
@@ -14,6 +16,7 @@ import io.raftkv.adapters.raft.member.Incarnation;
 import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.member.Member;
 import io.raftkv.adapters.raft.member.Release;
+import io.raftkv.adapters.raft.message.PeerStatus;
 import io.raftkv.adapters.raft.message.PeerStatuses;
 import io.raftkv.adapters.raft.replica.Members;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
@@ -89,5 +92,15 @@ final class StatusGossipTest {
     assertFalse(identity.hasJoined());
     lead(true);
     assertTrue(identity.hasJoined());
+  }
+
+  @Test
+  void aServerThatKnowsItselfAsADuplicateIsNotTheMember() {
+    PeerStatus report = mock();
+    StatusGossip asking = spy(gossip);
+    doReturn(report).when(asking).memberAt("n1", "c:1");
+    assertTrue(asking.isAt("n1", "c:1"));
+    when(report.isRemoved()).thenReturn(true);
+    assertFalse(asking.isAt("n1", "c:1"));
   }
 }
