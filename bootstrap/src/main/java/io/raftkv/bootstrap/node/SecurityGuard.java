@@ -47,6 +47,7 @@ public final class SecurityGuard {
   private volatile List<String> storedOfMembers = List.of();
   private final boolean isNew;
   private volatile boolean isMarked; // by this start
+  private volatile boolean hadFile; // before that mark
 
   private volatile boolean isUndecided;
   private volatile boolean isClosed;
@@ -153,6 +154,7 @@ public final class SecurityGuard {
    */
   void prepare() throws IOException {
     if (isNew && stored.isEmpty()) {
+      hadFile = Files.exists(folder.resolve(DataDirectory.SECURITY));
       write(NEW_FOLDER);
       isMarked = true;
     }
@@ -160,7 +162,12 @@ public final class SecurityGuard {
 
   /** Undoes {@link #prepare} after a refused start, if the folder is still new. */
   void refused() throws IOException {
-    if (isMarked && DataDirectory.read(folder).isNew()) {
+    if (!isMarked || !DataDirectory.read(folder).isNew()) {
+      return;
+    }
+    if (hadFile) {
+      write(List.of());
+    } else {
       Files.delete(folder.resolve(DataDirectory.SECURITY));
     }
   }

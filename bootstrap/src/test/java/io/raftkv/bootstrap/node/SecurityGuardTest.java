@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.storage.directory.DataDirectory;
+import io.raftkv.adapters.storage.directory.MarkerFile;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.log.ReadGate;
 import io.raftkv.application.problem.Problem;
@@ -165,6 +166,17 @@ final class SecurityGuardTest {
     guard.prepare();
     guard.refused();
     assertFalse(Files.exists(data.resolve("security-settings")));
+  }
+
+  @Test
+  void aRefusedStartKeepsAFileWithoutSettings() throws IOException {
+    MarkerFile.write(data, "security-settings", "", "");
+    String before = Files.readString(data.resolve("security-settings"));
+    SecurityGuard guard = guard("");
+    assertNull(guard.rejectionReason());
+    guard.prepare();
+    guard.refused();
+    assertEquals(before, Files.readString(data.resolve("security-settings")));
   }
 
   /** Returns the first setting that the last start lacks, or null. */
