@@ -59,7 +59,7 @@ final class ImportRoutesTest extends HttpTestCase {
     assertEquals(404, get("/keys/a%2Fb").status());
     assertEquals(
         "line 2: it is not NAME=value",
-        json(post("/import/parse?name=.env", "A=1\noops")).path("error").asText());
+        json(post("/import/parse?name=.env", "A=1\nno name")).path("error").asText());
     assertError(400, "invalid_request", post("/import/parse?name=app.ini", "a=1"));
   }
 }
