@@ -116,6 +116,9 @@ public final class LocalStatus {
     if (refusal != null) {
       return ServingState.code(refusal);
     }
+    if (network.duplicates().includesSelf()) { // so that no shard moves the member to this server
+      return ServingState.code(Refusal.REMOVED);
+    }
     if (network.isStopping()) {
       return ServingState.code(Refusal.SHUTTING_DOWN);
     }

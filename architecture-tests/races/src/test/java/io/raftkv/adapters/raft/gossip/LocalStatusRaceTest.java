@@ -14,6 +14,8 @@ import io.raftkv.adapters.raft.network.PeerNetwork;
 import io.raftkv.adapters.raft.options.StartMode;
 import io.raftkv.adapters.raft.replica.AppliedIndex;
 import io.raftkv.adapters.raft.replica.RacingReplica;
+import io.raftkv.adapters.raft.rpc.Duplicates;
+import io.raftkv.adapters.raft.rpc.PeerGroups;
 import io.raftkv.application.clock.StoreClock;
 import io.raftkv.races.Fields;
 import io.raftkv.races.Race;
@@ -57,6 +59,9 @@ final class LocalStatusRaceTest {
 
   private static LocalStatus statusOf(RacingReplica node) {
     PeerNetwork network = Fields.allocate(PeerNetwork.class);
+    PeerGroups groups = Fields.allocate(PeerGroups.class);
+    Fields.set(groups, "duplicates", new Duplicates(() -> 0));
+    Fields.set(network, "groups", groups);
     Fields.set(network, "clients", AdvertisedAddresses.NONE);
     Fields.set(network, "condition", (Supplier<?>) () -> null);
     Release release = new Release("1", 1);
