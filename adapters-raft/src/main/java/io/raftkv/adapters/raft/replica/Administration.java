@@ -18,6 +18,7 @@ import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.Configurations;
+import org.apache.ratis.server.impl.Followers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,17 +85,19 @@ final class Administration {
    * succeeded or failed.
    */
   CompletableFuture<AdminResult> transfer(
-      RaftGroupId groupId, @Nullable String nodeId, Duration timeout) {
-    return request(
-        () ->
-            server.transferLeadershipAsync(
-                new TransferLeadershipRequest(
-                    clientId,
-                    server.getId(),
-                    groupId,
-                    callIds.incrementAndGet(),
-                    nodeId == null ? null : RaftPeerId.valueOf(nodeId),
-                    timeout.toMillis())));
+      RaftServer.Division replica, @Nullable String nodeId, Duration timeout) {
+    CompletableFuture<AdminResult> result =
+        request(
+            () ->
+                server.transferLeadershipAsync(
+                    new TransferLeadershipRequest(
+                        clientId,
+                        server.getId(),
+                        replica.getMemberId().getGroupId(),
+                        callIds.incrementAndGet(),
+                        nodeId == null ? null : RaftPeerId.valueOf(nodeId),
+                        timeout.toMillis())));
+    return result.whenComplete((_, _) -> Followers.endTransfer(replica));
   }
 
   /** Keeps the replica from standing for election as long as it is open. */

@@ -476,7 +476,7 @@ public final class Replica implements Closeable {
     RaftServer.Division open = division;
     return open == null
         ? CompletableFuture.completedFuture(new AdminResult.NotLeader())
-        : administration.transfer(open.getMemberId().getGroupId(), nodeId, timeout);
+        : administration.transfer(open, nodeId, timeout);
   }
 
   /**

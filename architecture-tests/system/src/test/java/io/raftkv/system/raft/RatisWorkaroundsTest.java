@@ -6,6 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.util.concurrent.MoreExecutors;
+import io.raftkv.adapters.raft.RaftGroup;
+import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.replica.AdminResult;
+import io.raftkv.adapters.raft.replica.Replica;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
 import io.raftkv.application.port.log.AppendReply;
@@ -26,7 +31,9 @@ import io.raftkv.domain.snapshot.StateImage;
 import io.raftkv.domain.snapshot.StateLoader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Field;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -108,6 +115,34 @@ final class RatisWorkaroundsTest {
     nodes.start(leader, nodes.together());
     assertEquals(first, applied(nodes.get(leader).node(), once).outcomes().getFirst());
     assertEquals(1, nodes.get(next).state().view().revision());
+  }
+
+  @Test
+  void aTransferThatFailsAtOnceLeavesTheLeaderWorking() throws Exception {
+    startAll();
+    RaftGroup leader = nodes.get(nodes.leader()).node();
+    String gone = nodes.other(nodes.leader());
+    long index = applied(leader, put("k", 3)).index();
+    Replica replica = ((CurrentReplica) field(leader, "current").get(leader)).get();
+    TestNodes.await("it has the entry", () -> replica.followerIndexes().get(gone) >= index);
+    nodes.stop(gone);
+
+    // The call to the follower then fails before Ratis looks at it.
+    Object division = field(replica, "division").get(replica);
+    Field executor = field(division, "serverExecutor");
+    Object pool = executor.get(division);
+    executor.set(division, MoreExecutors.newDirectExecutorService());
+    AdminResult result = replica.transfer(gone, Duration.ofHours(1)).join();
+    executor.set(division, pool);
+
+    assertInstanceOf(AdminResult.Failed.class, result);
+    applied(leader, put("k", 3));
+  }
+
+  private static Field field(Object owner, String name) throws NoSuchFieldException {
+    Field field = owner.getClass().getDeclaredField(name);
+    field.setAccessible(true);
+    return field;
   }
 
   /** Writes on every node, the old leader included, have a known outcome and are applied once. */

@@ -72,6 +72,16 @@ public final class Followers {
     server.getTransferLeadership().onFollowerAppendEntriesReply(appender.getFollower());
   }
 
+  /**
+   * Ends the transfer of the leadership. Ratis leaves one open that has failed at once, and then
+   * refuses all writes and transfers until another node leads.
+   */
+  public static void endTransfer(RaftServer.Division division) {
+    ((RaftServerImpl) division)
+        .getTransferLeadership()
+        .complete(TransferLeadership.Result.DIFFERENT_LEADER);
+  }
+
   /** Returns the last matching entry by follower; empty if the node does not lead. */
   public static Map<String, Long> matchIndexes(RaftServer.Division division) {
     Map<String, Long> indexes = new HashMap<>();
