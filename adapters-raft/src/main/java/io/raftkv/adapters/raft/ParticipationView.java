@@ -3,6 +3,7 @@ package io.raftkv.adapters.raft;
 import io.raftkv.adapters.raft.gossip.DivergenceDetector;
 import io.raftkv.adapters.raft.gossip.PeerStatusTable;
 import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.GroupContext;
 import io.raftkv.adapters.raft.group.JoinState;
 import io.raftkv.adapters.raft.group.ServingState;
 import io.raftkv.adapters.raft.member.LocalIdentity;
@@ -26,17 +27,14 @@ final class ParticipationView {
   private final StoreClock clock;
 
   ParticipationView(
-      LocalIdentity identity,
-      JoinState joinState,
-      ServingState serving,
-      CurrentReplica current,
+      GroupContext context,
       PeerStatusTable reports,
       DivergenceDetector divergence,
       StoreClock clock) {
-    this.identity = identity;
-    this.joinState = joinState;
-    this.serving = serving;
-    this.current = current;
+    this.identity = context.identity();
+    this.joinState = context.joinState();
+    this.serving = context.serving();
+    this.current = context.current();
     this.reports = reports;
     this.divergence = divergence;
     this.clock = clock;

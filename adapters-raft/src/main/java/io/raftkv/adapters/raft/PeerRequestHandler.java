@@ -2,6 +2,7 @@ package io.raftkv.adapters.raft;
 
 import io.raftkv.adapters.raft.gossip.StatusGossip;
 import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.GroupContext;
 import io.raftkv.adapters.raft.group.RaftThreads;
 import io.raftkv.adapters.raft.group.ServingState;
 import io.raftkv.adapters.raft.lifecycle.EarlyElection;
@@ -57,9 +58,7 @@ final class PeerRequestHandler implements PeerHandler {
   private final SwapCompletion swap;
 
   PeerRequestHandler(
-      LocalIdentity identity,
-      ServingState serving,
-      CurrentReplica current,
+      GroupContext context,
       ProposalRouter router,
       LeaderConfirmation confirmation,
       LeaseRenewalForwarder leases,
@@ -72,12 +71,11 @@ final class PeerRequestHandler implements PeerHandler {
       SnapshotTransfers transfers,
       VoteLimit limit,
       PeerShardTransport shardTransport,
-      RaftThreads threads,
       EarlyElection election,
       SwapCompletion swap) {
-    this.identity = identity;
-    this.serving = serving;
-    this.current = current;
+    this.identity = context.identity();
+    this.serving = context.serving();
+    this.current = context.current();
     this.router = router;
     this.confirmation = confirmation;
     this.leases = leases;
@@ -90,7 +88,7 @@ final class PeerRequestHandler implements PeerHandler {
     this.transfers = transfers;
     this.limit = limit;
     this.shardTransport = shardTransport;
-    this.threads = threads;
+    this.threads = context.threads();
     this.election = election;
     this.swap = swap;
   }

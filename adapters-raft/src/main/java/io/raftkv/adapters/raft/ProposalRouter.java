@@ -1,12 +1,12 @@
 package io.raftkv.adapters.raft;
 
 import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.GroupContext;
 import io.raftkv.adapters.raft.group.RaftThreads;
 import io.raftkv.adapters.raft.group.ServingState;
 import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.message.PeerMessage;
 import io.raftkv.adapters.raft.options.RaftObserver;
-import io.raftkv.adapters.raft.options.RaftOptions;
 import io.raftkv.adapters.raft.peer.PeerCalls;
 import io.raftkv.adapters.raft.replica.Replica;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
@@ -65,34 +65,36 @@ final class ProposalRouter {
   private volatile IntSupplier formatInUse = () -> BatchCodec.OLDEST_FORMAT;
 
   ProposalRouter(
-      LocalIdentity identity,
-      ServingState serving,
-      CurrentReplica current,
-      PeerCalls peers,
+      GroupContext context,
       BatchCodec codec,
-      RaftThreads threads,
       RaftObserver observer,
       StoreClock clock,
-      RaftOptions options,
       SharedLimit ofNode) {
-    this.identity = identity;
-    this.serving = serving;
-    this.current = current;
-    this.peers = peers;
+    this.identity = context.identity();
+    this.serving = context.serving();
+    this.current = context.current();
+    this.peers = context.peers();
     this.codec = codec;
-    this.threads = threads;
+    this.threads = context.threads();
     this.observer = observer;
     this.clock = clock;
-    timeout = options.requestTimeout();
-    entryBytesMax = options.entryBytesMax();
+    timeout = context.options().requestTimeout();
+    entryBytesMax = context.options().entryBytesMax();
     share = ofNode.newShare();
     merger =
         new BatchMerger(
-            current::submit,
+            this::propose,
             codec::encode,
-            options.batchLimits().within(entryBytesMax),
+            context.options().batchLimits().within(entryBytesMax),
             System::nanoTime,
-            threads::afterAtDisk);
+            context.threads()::afterAtDisk);
+  }
+
+  private CompletableFuture<Submitted> propose(CommandBatch batch, ByteBuffer encoded) {
+    Replica replica = current.get();
+    return replica == null
+        ? CompletableFuture.completedFuture(new Submitted.NotLeader())
+        : replica.submit(batch, encoded);
   }
 
   /** Sets the format up to which no batch is held back, whatever the members report. */

@@ -5,10 +5,10 @@ import io.raftkv.adapters.raft.gossip.LocalStatus;
 import io.raftkv.adapters.raft.gossip.PeerStatusTable;
 import io.raftkv.adapters.raft.gossip.StatusGossip;
 import io.raftkv.adapters.raft.group.CurrentReplica;
-import io.raftkv.adapters.raft.group.JoinState;
+import io.raftkv.adapters.raft.group.ElectionHistory;
+import io.raftkv.adapters.raft.group.GroupContext;
 import io.raftkv.adapters.raft.group.RaftThreads;
 import io.raftkv.adapters.raft.group.ServingState;
-import io.raftkv.adapters.raft.lifecycle.ClusterBootstrap;
 import io.raftkv.adapters.raft.lifecycle.EarlyElection;
 import io.raftkv.adapters.raft.lifecycle.GroupStartup;
 import io.raftkv.adapters.raft.lifecycle.JoinHandler;
@@ -31,7 +31,6 @@ import io.raftkv.adapters.raft.membership.RegisteredNodes;
 import io.raftkv.adapters.raft.membership.StalledSyncHandover;
 import io.raftkv.adapters.raft.message.PeerMessage.ChangeKind;
 import io.raftkv.adapters.raft.network.PeerNetwork;
-import io.raftkv.adapters.raft.options.NetworkOptions;
 import io.raftkv.adapters.raft.options.RaftObserver;
 import io.raftkv.adapters.raft.options.RaftOptions;
 import io.raftkv.adapters.raft.peer.PeerCalls;
@@ -100,15 +99,14 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   private final SnapshotTransfers transfers;
   private final LaggingFollowers lagging = new LaggingFollowers(System::nanoTime);
   private final BatchCodec codec;
-  private final AppliedIndex applied = new AppliedIndex();
+  private final AppliedIndex applied;
   private final RaftThreads threads;
-  private final PeerCalls peers;
+  private final GroupContext context;
   private final PeerStatusTable reports = new PeerStatusTable();
   private final DivergenceDetector divergence = new DivergenceDetector();
   private final LocalIdentity identity;
-  private final JoinState joinState;
   private final ServingState serving;
-  private final CurrentReplica current = new CurrentReplica();
+  private final CurrentReplica current;
   private final StoreClock clock;
   private final ParticipationView participation;
   private final VoteLimit limit = new VoteLimit();
@@ -131,7 +129,8 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   private final PreferenceHandover preference;
   private final RaftClusterAdmin cluster;
   private final SwapCompletion swap;
-  private final PeerRequestHandler handler;
+  private final LeaderConfirmation confirmation;
+  private final MembershipChanger membership;
   private volatile long releasedIndex = -1;
 
   /**
@@ -152,157 +151,77 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     this.network = network;
     this.snapshots = snapshots;
     this.codec = codec;
-    transfers = new SnapshotTransfers(snapshots, network.transferMemory(), System::nanoTime);
-    NetworkOptions node = network.options();
-    threads = network.threadsOf(options);
-    serving = new ServingState(options.group());
-    identity = network.identityIn(options, codec.newestFormat());
-    lostWrites = network.lostWritesOf(options);
-    joinState = new JoinState(options.startMode());
-    peers = new PeerCalls(network.connections(), options.group());
-    LocalStatus localStatus =
-        new LocalStatus(network, identity, joinState, serving, current, applied, clock);
     this.clock = clock;
+    identity = network.identityIn(options, codec.newestFormat());
+    threads = network.threadsOf(options);
+    context =
+        new GroupContext(
+            options, identity, new PeerCalls(network.connections(), options.group()), threads);
+    serving = context.serving();
+    current = context.current();
+    applied = context.applied();
+    transfers = new SnapshotTransfers(snapshots, network.transferMemory(), System::nanoTime);
+    lostWrites = network.lostWritesOf(options);
+    logLimiter = new LogLimiter(network.shardLimits(), this::snapshotEarly);
     if (options.isFirst()) {
       clock.belongTo(() -> List.copyOf(current.members().voters()));
     }
-    participation =
-        new ParticipationView(identity, joinState, serving, current, reports, divergence, clock);
-    PeerProbe probe = new PeerProbe(localStatus, peers);
-    supervisor =
-        new ReplicaSupervisor(
-            network, identity, serving, current, options, snapshots, applied, reports, limit);
-    voteRecovery = new VoteRecovery(identity, serving, current, reports, limit, supervisor);
-    startup =
-        new GroupStartup(
-            options,
-            identity,
-            joinState,
-            probe,
-            new ClusterBootstrap(identity, joinState, serving, probe, supervisor, threads),
-            supervisor,
-            voteRecovery);
-    gossip =
-        new StatusGossip(
-            identity,
-            joinState,
-            serving,
-            current,
-            localStatus,
-            peers,
-            reports,
-            divergence,
-            threads,
-            clock,
-            network.duplicates());
-    router =
-        new ProposalRouter(
-            identity,
-            serving,
-            current,
-            peers,
-            codec,
-            threads,
-            observer,
-            clock,
-            options,
-            network.shardLimits().proposals());
-    LeaderConfirmation confirmation =
-        new LeaderConfirmation(
-            node.nodeId(),
-            LeaderConfirmation.overNetwork(
-                identity, current, peers, threads, options.heartbeatTimeout()));
+    LocalStatus status = new LocalStatus(context, network, clock);
+    participation = new ParticipationView(context, reports, divergence, clock);
+    supervisor = new ReplicaSupervisor(context, network, snapshots, reports, limit);
+    voteRecovery = new VoteRecovery(context, reports, limit, supervisor);
+    PeerProbe probe = new PeerProbe(status, context.peers());
+    startup = new GroupStartup(context, probe, supervisor, voteRecovery);
+    gossip = new StatusGossip(context, status, reports, divergence, clock, network.duplicates());
+    router = new ProposalRouter(context, codec, observer, clock, network.shardLimits().proposals());
+    Duration heartbeat = options.heartbeatTimeout();
+    var voters = LeaderConfirmation.overNetwork(context, heartbeat);
+    confirmation = new LeaderConfirmation(identity.nodeId(), voters);
     barrier =
-        new ReadIndexBarrier(
-            identity,
-            serving,
-            current,
-            peers,
-            confirmation,
-            applied,
-            threads,
-            observer,
-            options.requestTimeout(),
-            options.heartbeatTimeout());
-    leases =
-        new LeaseRenewalForwarder(
-            identity, serving, current, peers, confirmation, options.heartbeatTimeout());
-    values = new ValueExchange(identity, serving, current, peers);
-    MembershipChanger membership =
-        new MembershipChanger(options.group(), identity, current, peers, reports, gossip);
+        new ReadIndexBarrier(context, confirmation, observer, options.requestTimeout(), heartbeat);
+    leases = new LeaseRenewalForwarder(context, confirmation, heartbeat);
+    values = new ValueExchange(context);
     events =
         new ReplicaEventHandler(
-            options.group(),
-            identity,
-            serving,
-            current,
-            peers,
-            snapshots,
-            applied,
-            divergence,
-            supervisor,
-            gossip::leaveAsOldCopy,
-            threads,
-            observer);
-    logLimiter = new LogLimiter(network.shardLimits(), this::snapshotEarly);
-    metricsPoller = new RaftMetricsPoller(identity, current, options, reports, observer);
+            context, snapshots, divergence, supervisor, gossip::leaveAsOldCopy, observer);
+    metricsPoller = new RaftMetricsPoller(context, reports, observer);
+    membership = new MembershipChanger(context, reports, gossip);
+    ElectionHistory elections = events.elections();
     changes =
-        new MembershipClient(
-            identity,
-            serving,
-            current,
-            peers,
-            gossip,
-            membership,
-            events.elections(),
-            threads,
-            options.requestTimeout());
+        new MembershipClient(context, gossip, membership, elections, options.requestTimeout());
     addressUpdater =
-        new AddressUpdater(
-            current,
-            reports,
-            gossip,
-            threads,
-            network.duplicates(),
-            (nodeId, address) -> changes.changeOnLeader(ChangeKind.JOIN, nodeId, address));
+        new AddressUpdater(current, reports, gossip, threads, network.duplicates(), this::move);
     memberList = new MemberListRepair(current, reports, membership);
     registered = new RegisteredNodes(current, gossip, membership, threads);
-    preference =
-        new PreferenceHandover(options, network, current, reports, gossip, membership, threads);
+    preference = new PreferenceHandover(context, network, reports, gossip, membership);
     cluster =
-        new RaftClusterAdmin(
-            network,
-            identity,
-            current,
-            reports,
-            gossip,
-            changes,
-            events.elections(),
-            snapshots,
-            applied);
+        new RaftClusterAdmin(context, network, reports, gossip, changes, elections, snapshots);
     Seed seed = options.isFirst() ? Seed.parse(network.origin()) : null;
-    swap = new SwapCompletion(seed, identity, joinState, serving, current, peers, changes, threads);
-    handler =
-        new PeerRequestHandler(
-            identity,
-            serving,
-            current,
-            router,
-            confirmation,
-            leases,
-            values,
-            network.debugTransport(),
-            gossip,
-            membership,
-            new JoinHandler(identity, joinState, current, supervisor),
-            snapshots,
-            transfers,
-            limit,
-            network.shardTransport(),
-            threads,
-            new EarlyElection(
-                options.group(), node.nodeId(), current, threads, options.heartbeatTimeout()),
-            swap);
+    swap = new SwapCompletion(context, seed, changes);
+  }
+
+  private Cluster.ChangeReply move(String nodeId, String address) throws InterruptedException {
+    return changes.changeOnLeader(ChangeKind.JOIN, nodeId, address);
+  }
+
+  private PeerRequestHandler newHandler() {
+    return new PeerRequestHandler(
+        context,
+        router,
+        confirmation,
+        leases,
+        values,
+        network.debugTransport(),
+        gossip,
+        membership,
+        new JoinHandler(context, supervisor),
+        snapshots,
+        transfers,
+        limit,
+        network.shardTransport(),
+        new EarlyElection(
+            options.group(), identity.nodeId(), current, threads, options.heartbeatTimeout()),
+        swap);
   }
 
   @Override
@@ -412,7 +331,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     LogStart start =
         startup.open(
             ports,
-            () -> network.groups().add(options.group(), handler),
+            () -> network.groups().add(options.group(), newHandler()),
             oldest ->
                 events.snapshotTaken(
                     purgeLimit(oldest), logLimiter.isExceeded() ? 1 : RaftOptions.KEPT_ENTRIES));

@@ -2,6 +2,7 @@ package io.raftkv.adapters.raft;
 
 import io.raftkv.adapters.raft.gossip.PeerStatusTable;
 import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.GroupContext;
 import io.raftkv.adapters.raft.log.LogSize;
 import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.message.PeerStatus;
@@ -29,15 +30,10 @@ final class RaftMetricsPoller {
   private volatile long logBytes;
   private @Nullable ReplicaInfo measured; // the replica's state at the last reading of the size
 
-  RaftMetricsPoller(
-      LocalIdentity identity,
-      CurrentReplica current,
-      RaftOptions options,
-      PeerStatusTable reports,
-      RaftObserver observer) {
-    this.identity = identity;
-    this.current = current;
-    this.options = options;
+  RaftMetricsPoller(GroupContext context, PeerStatusTable reports, RaftObserver observer) {
+    this.identity = context.identity();
+    this.current = context.current();
+    this.options = context.options();
     this.reports = reports;
     this.observer = observer;
   }

@@ -9,6 +9,7 @@ import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.GroupContexts;
 import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.membership.RaftClusterAdmin;
 import io.raftkv.adapters.raft.options.RaftObserver;
@@ -34,7 +35,8 @@ final class IdlePollsTest {
     RaftOptions shard = mock();
     when(shard.logFolder(id)).thenReturn(folder);
     RaftObserver observer = mock();
-    RaftMetricsPoller poller = new RaftMetricsPoller(identity, current, shard, mock(), observer);
+    RaftMetricsPoller poller =
+        new RaftMetricsPoller(GroupContexts.of(identity, current, shard), mock(), observer);
     for (long last : new long[] {5, 5, 5, 6}) {
       when(current.info())
           .thenReturn(
@@ -48,7 +50,7 @@ final class IdlePollsTest {
   void onlyAnOpenReplicaLeads() {
     Cluster cluster =
         new RaftClusterAdmin(
-            mock(), mock(), current, mock(), mock(), mock(), mock(), mock(), mock());
+            GroupContexts.of(current), mock(), mock(), mock(), mock(), mock(), mock());
     assertFalse(cluster.leads());
     Replica replica = mock();
     when(current.get()).thenReturn(replica);

@@ -7,9 +7,11 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.GroupContexts;
 import io.raftkv.adapters.raft.options.BatchLimits;
 import io.raftkv.adapters.raft.options.RaftOptions;
 import io.raftkv.adapters.raft.options.StartMode;
+import io.raftkv.adapters.raft.replica.Replica;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import io.raftkv.adapters.raft.replica.Submitted;
 import io.raftkv.application.api.Refusal;
@@ -36,7 +38,9 @@ final class ProposalRouterTest {
     when(info.leads()).thenReturn(true);
     CurrentReplica current = mock();
     when(current.info()).thenReturn(info);
-    when(current.submit(any(), any())).thenReturn(inLog);
+    Replica replica = mock();
+    when(current.get()).thenReturn(replica);
+    when(replica.submit(any(), any())).thenReturn(inLog);
     BatchCodec codec = mock();
     when(codec.encode(any())).thenAnswer(_ -> ByteBuffer.allocate(600));
     Duration time = Duration.ofSeconds(1);
@@ -53,15 +57,10 @@ final class ProposalRouterTest {
             16 << 20,
             BatchLimits.DEFAULT);
     return new ProposalRouter(
-        mock(),
-        mock(),
-        current,
-        mock(),
+        GroupContexts.of(current, options),
         codec,
         mock(),
-        mock(),
         StoreClock.trusting("n1", () -> Instant.EPOCH, System::nanoTime),
-        options,
         new SharedLimit(1_000));
   }
 

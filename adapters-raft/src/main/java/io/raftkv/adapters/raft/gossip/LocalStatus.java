@@ -1,6 +1,7 @@
 package io.raftkv.adapters.raft.gossip;
 
 import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.GroupContext;
 import io.raftkv.adapters.raft.group.JoinState;
 import io.raftkv.adapters.raft.group.ServingState;
 import io.raftkv.adapters.raft.member.LocalIdentity;
@@ -30,20 +31,13 @@ public final class LocalStatus {
   private final AppliedIndex applied;
   private final StoreClock clock;
 
-  public LocalStatus(
-      PeerNetwork network,
-      LocalIdentity identity,
-      JoinState joinState,
-      ServingState serving,
-      CurrentReplica current,
-      AppliedIndex applied,
-      StoreClock clock) {
+  public LocalStatus(GroupContext context, PeerNetwork network, StoreClock clock) {
     this.network = network;
-    this.identity = identity;
-    this.joinState = joinState;
-    this.serving = serving;
-    this.current = current;
-    this.applied = applied;
+    this.identity = context.identity();
+    this.joinState = context.joinState();
+    this.serving = context.serving();
+    this.current = context.current();
+    this.applied = context.applied();
     this.clock = clock;
   }
 

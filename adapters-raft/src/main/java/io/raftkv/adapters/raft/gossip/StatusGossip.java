@@ -1,6 +1,7 @@
 package io.raftkv.adapters.raft.gossip;
 
 import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.GroupContext;
 import io.raftkv.adapters.raft.group.JoinState;
 import io.raftkv.adapters.raft.group.RaftThreads;
 import io.raftkv.adapters.raft.group.ServingState;
@@ -82,27 +83,22 @@ public final class StatusGossip {
   private volatile long ledAloneAt = Long.MIN_VALUE;
 
   public StatusGossip(
-      LocalIdentity identity,
-      JoinState joinState,
-      ServingState serving,
-      CurrentReplica current,
+      GroupContext context,
       LocalStatus localStatus,
-      PeerCalls peers,
       PeerStatusTable reports,
       DivergenceDetector divergence,
-      RaftThreads threads,
       StoreClock clock,
       Duplicates duplicates) {
     this.duplicates = duplicates;
-    this.identity = identity;
-    this.joinState = joinState;
-    this.serving = serving;
-    this.current = current;
+    this.identity = context.identity();
+    this.joinState = context.joinState();
+    this.serving = context.serving();
+    this.current = context.current();
     this.localStatus = localStatus;
-    this.peers = peers;
+    this.peers = context.peers();
     this.reports = reports;
     this.divergence = divergence;
-    this.threads = threads;
+    this.threads = context.threads();
     this.clock = clock;
     idleRounds = new IdleRounds(reports);
   }

@@ -3,11 +3,7 @@ package io.raftkv.adapters.raft.group;
 import io.raftkv.adapters.raft.replica.Members;
 import io.raftkv.adapters.raft.replica.Replica;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
-import io.raftkv.adapters.raft.replica.Submitted;
-import io.raftkv.domain.command.CommandBatch;
-import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,14 +44,6 @@ public final class CurrentReplica {
       var _ = remember(info.members());
     }
     return info;
-  }
-
-  /** Appends the batch as one entry, if this node leads. */
-  public CompletableFuture<Submitted> submit(CommandBatch batch, ByteBuffer encoded) {
-    Replica open = replica;
-    return open == null
-        ? CompletableFuture.completedFuture(new Submitted.NotLeader())
-        : open.submit(batch, encoded);
   }
 
   /** Returns the members that this node knows, even while it takes no part in Raft. */

@@ -1,6 +1,7 @@
 package io.raftkv.adapters.raft.lifecycle;
 
 import io.raftkv.adapters.raft.gossip.StatusGossip;
+import io.raftkv.adapters.raft.group.GroupContext;
 import io.raftkv.adapters.raft.group.JoinState;
 import io.raftkv.adapters.raft.group.RaftThreads;
 import io.raftkv.adapters.raft.group.ServingState;
@@ -50,19 +51,13 @@ public final class ClusterBootstrap {
   private long startNanos; // confined to the creating thread
   private String lastLogged = ""; // confined to the creating thread
 
-  public ClusterBootstrap(
-      LocalIdentity identity,
-      JoinState joinState,
-      ServingState serving,
-      PeerProbe probe,
-      ReplicaSupervisor supervisor,
-      RaftThreads threads) {
-    this.identity = identity;
-    this.joinState = joinState;
-    this.serving = serving;
+  public ClusterBootstrap(GroupContext context, PeerProbe probe, ReplicaSupervisor supervisor) {
+    this.identity = context.identity();
+    this.joinState = context.joinState();
+    this.serving = context.serving();
     this.probe = probe;
     this.supervisor = supervisor;
-    this.threads = threads;
+    this.threads = context.threads();
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.raftkv.adapters.raft.lifecycle;
 
 import io.raftkv.adapters.raft.gossip.StatusGossip;
+import io.raftkv.adapters.raft.group.GroupContext;
 import io.raftkv.adapters.raft.group.JoinState;
 import io.raftkv.adapters.raft.log.ConfigurationFile;
 import io.raftkv.adapters.raft.log.LogScan;
@@ -35,18 +36,15 @@ public final class GroupStartup {
   private final VoteRecovery voteRecovery;
 
   public GroupStartup(
-      RaftOptions options,
-      LocalIdentity identity,
-      JoinState joinState,
+      GroupContext context,
       PeerProbe probe,
-      ClusterBootstrap bootstrap,
       ReplicaSupervisor supervisor,
       VoteRecovery voteRecovery) {
-    this.options = options;
-    this.identity = identity;
-    this.joinState = joinState;
+    this.options = context.options();
+    this.identity = context.identity();
+    this.joinState = context.joinState();
     this.probe = probe;
-    this.bootstrap = bootstrap;
+    this.bootstrap = new ClusterBootstrap(context, probe, supervisor);
     this.supervisor = supervisor;
     this.voteRecovery = voteRecovery;
   }

@@ -1,6 +1,7 @@
 package io.raftkv.adapters.raft.lifecycle;
 
 import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.GroupContext;
 import io.raftkv.adapters.raft.group.JoinState;
 import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.member.Member;
@@ -24,14 +25,10 @@ public final class JoinHandler {
   private final CurrentReplica current;
   private final ReplicaSupervisor supervisor;
 
-  public JoinHandler(
-      LocalIdentity identity,
-      JoinState joinState,
-      CurrentReplica current,
-      ReplicaSupervisor supervisor) {
-    this.identity = identity;
-    this.joinState = joinState;
-    this.current = current;
+  public JoinHandler(GroupContext context, ReplicaSupervisor supervisor) {
+    this.identity = context.identity();
+    this.joinState = context.joinState();
+    this.current = context.current();
     this.supervisor = supervisor;
   }
 

@@ -4,6 +4,7 @@ import io.raftkv.adapters.raft.gossip.DivergenceDetector;
 import io.raftkv.adapters.raft.group.CurrentReplica;
 import io.raftkv.adapters.raft.group.ElectionHistory;
 import io.raftkv.adapters.raft.group.FdExhaustion;
+import io.raftkv.adapters.raft.group.GroupContext;
 import io.raftkv.adapters.raft.group.RaftThreads;
 import io.raftkv.adapters.raft.group.ServingState;
 import io.raftkv.adapters.raft.member.LocalIdentity;
@@ -57,29 +58,23 @@ public final class ReplicaEventHandler implements ReplicaEvents {
   private volatile Runnable onNewLeader = () -> {};
 
   public ReplicaEventHandler(
-      String group,
-      LocalIdentity identity,
-      ServingState serving,
-      CurrentReplica current,
-      PeerCalls peers,
+      GroupContext context,
       SnapshotStore snapshots,
-      AppliedIndex applied,
       DivergenceDetector divergence,
       ReplicaSupervisor supervisor,
       Runnable leaveAsOldCopy,
-      RaftThreads threads,
       RaftObserver observer) {
-    this.group = group;
-    this.identity = identity;
-    this.serving = serving;
-    this.current = current;
-    this.peers = peers;
+    this.group = context.options().group();
+    this.identity = context.identity();
+    this.serving = context.serving();
+    this.current = context.current();
+    this.peers = context.peers();
     this.snapshots = snapshots;
-    this.applied = applied;
+    this.applied = context.applied();
     this.divergence = divergence;
     this.supervisor = supervisor;
     this.leaveAsOldCopy = leaveAsOldCopy;
-    this.threads = threads;
+    this.threads = context.threads();
     this.observer = observer;
   }
 

@@ -3,6 +3,7 @@ package io.raftkv.adapters.raft.lifecycle;
 import io.raftkv.adapters.raft.gossip.PeerStatusTable;
 import io.raftkv.adapters.raft.group.CurrentReplica;
 import io.raftkv.adapters.raft.group.FdExhaustion;
+import io.raftkv.adapters.raft.group.GroupContext;
 import io.raftkv.adapters.raft.group.ServingState;
 import io.raftkv.adapters.raft.log.DroppedLog;
 import io.raftkv.adapters.raft.log.FlushMark;
@@ -77,22 +78,18 @@ public final class ReplicaSupervisor {
   private BooleanSupplier canApply = () -> true; // guarded by this
 
   public ReplicaSupervisor(
+      GroupContext context,
       PeerNetwork network,
-      LocalIdentity identity,
-      ServingState serving,
-      CurrentReplica current,
-      RaftOptions options,
       SnapshotStore snapshots,
-      AppliedIndex applied,
       PeerStatusTable reports,
       VoteLimit limit) {
     this.network = network;
-    this.identity = identity;
-    this.serving = serving;
-    this.current = current;
-    this.options = options;
+    this.identity = context.identity();
+    this.serving = context.serving();
+    this.current = context.current();
+    this.options = context.options();
     this.snapshots = snapshots;
-    this.applied = applied;
+    this.applied = context.applied();
     this.reports = reports;
     this.limit = limit;
   }

@@ -2,6 +2,7 @@ package io.raftkv.adapters.raft.lifecycle;
 
 import io.raftkv.adapters.raft.gossip.PeerStatusTable;
 import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.GroupContext;
 import io.raftkv.adapters.raft.group.ServingState;
 import io.raftkv.adapters.raft.log.LogPosition;
 import io.raftkv.adapters.raft.log.VoteLimit;
@@ -44,15 +45,13 @@ public final class VoteRecovery {
   private int checksAlone;
 
   public VoteRecovery(
-      LocalIdentity identity,
-      ServingState serving,
-      CurrentReplica current,
+      GroupContext context,
       PeerStatusTable reports,
       VoteLimit limit,
       ReplicaSupervisor supervisor) {
-    this.identity = identity;
-    this.serving = serving;
-    this.current = current;
+    this.identity = context.identity();
+    this.serving = context.serving();
+    this.current = context.current();
     this.reports = reports;
     this.limit = limit;
     this.supervisor = supervisor;

@@ -3,6 +3,7 @@ package io.raftkv.adapters.raft.membership;
 import io.raftkv.adapters.raft.gossip.PeerStatusTable;
 import io.raftkv.adapters.raft.gossip.StatusGossip;
 import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.GroupContext;
 import io.raftkv.adapters.raft.group.ServingState;
 import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.member.Member;
@@ -70,17 +71,11 @@ public final class MembershipChanger {
   private final StatusGossip gossip;
   private final ReentrantLock changing = new ReentrantLock();
 
-  public MembershipChanger(
-      String group,
-      LocalIdentity identity,
-      CurrentReplica current,
-      PeerCalls peers,
-      PeerStatusTable reports,
-      StatusGossip gossip) {
-    this.group = group;
-    this.identity = identity;
-    this.current = current;
-    this.peers = peers;
+  public MembershipChanger(GroupContext context, PeerStatusTable reports, StatusGossip gossip) {
+    this.group = context.options().group();
+    this.identity = context.identity();
+    this.current = context.current();
+    this.peers = context.peers();
     this.reports = reports;
     this.gossip = gossip;
   }

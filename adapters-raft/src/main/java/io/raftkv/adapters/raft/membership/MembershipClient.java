@@ -3,6 +3,7 @@ package io.raftkv.adapters.raft.membership;
 import io.raftkv.adapters.raft.gossip.StatusGossip;
 import io.raftkv.adapters.raft.group.CurrentReplica;
 import io.raftkv.adapters.raft.group.ElectionHistory;
+import io.raftkv.adapters.raft.group.GroupContext;
 import io.raftkv.adapters.raft.group.RaftThreads;
 import io.raftkv.adapters.raft.group.ServingState;
 import io.raftkv.adapters.raft.member.LocalIdentity;
@@ -54,23 +55,19 @@ public final class MembershipClient {
    * @param timeout the longest time that a change waits for a leader
    */
   public MembershipClient(
-      LocalIdentity identity,
-      ServingState serving,
-      CurrentReplica current,
-      PeerCalls peers,
+      GroupContext context,
       StatusGossip gossip,
       MembershipChanger membership,
       ElectionHistory elections,
-      RaftThreads threads,
       Duration timeout) {
-    this.identity = identity;
-    this.serving = serving;
-    this.current = current;
-    this.peers = peers;
+    this.identity = context.identity();
+    this.serving = context.serving();
+    this.current = context.current();
+    this.peers = context.peers();
     this.gossip = gossip;
     this.membership = membership;
     this.elections = elections;
-    this.threads = threads;
+    this.threads = context.threads();
     this.timeout = timeout;
   }
 

@@ -3,6 +3,7 @@ package io.raftkv.adapters.raft.membership;
 import io.raftkv.adapters.raft.gossip.PeerStatusTable;
 import io.raftkv.adapters.raft.gossip.StatusGossip;
 import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.GroupContext;
 import io.raftkv.adapters.raft.group.RaftThreads;
 import io.raftkv.adapters.raft.message.PeerMessage.ChangeKind;
 import io.raftkv.adapters.raft.message.PeerStatus;
@@ -28,20 +29,18 @@ public final class PreferenceHandover {
   private final RaftThreads threads;
 
   public PreferenceHandover(
-      RaftOptions options,
+      GroupContext context,
       PeerNetwork network,
-      CurrentReplica current,
       PeerStatusTable reports,
       StatusGossip gossip,
-      MembershipChanger membership,
-      RaftThreads threads) {
-    this.options = options;
+      MembershipChanger membership) {
+    this.options = context.options();
     this.network = network;
-    this.current = current;
+    this.current = context.current();
     this.reports = reports;
     this.gossip = gossip;
     this.membership = membership;
-    this.threads = threads;
+    this.threads = context.threads();
   }
 
   /** Begins a transfer if one is due. One thread calls this every second. Does not block. */

@@ -4,6 +4,7 @@ import io.raftkv.adapters.raft.gossip.PeerStatusTable;
 import io.raftkv.adapters.raft.gossip.StatusGossip;
 import io.raftkv.adapters.raft.group.CurrentReplica;
 import io.raftkv.adapters.raft.group.ElectionHistory;
+import io.raftkv.adapters.raft.group.GroupContext;
 import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.member.Member;
 import io.raftkv.adapters.raft.message.AdvertisedAddresses;
@@ -52,24 +53,22 @@ public final class RaftClusterAdmin implements Cluster {
   private final AppliedIndex applied;
 
   public RaftClusterAdmin(
+      GroupContext context,
       PeerNetwork network,
-      LocalIdentity identity,
-      CurrentReplica current,
       PeerStatusTable reports,
       StatusGossip gossip,
       MembershipClient changes,
       ElectionHistory elections,
-      SnapshotStore snapshots,
-      AppliedIndex applied) {
+      SnapshotStore snapshots) {
     this.network = network;
-    this.identity = identity;
-    this.current = current;
+    this.identity = context.identity();
+    this.current = context.current();
     this.reports = reports;
     this.gossip = gossip;
     this.changes = changes;
     this.elections = elections;
     this.snapshots = snapshots;
-    this.applied = applied;
+    this.applied = context.applied();
   }
 
   @Override

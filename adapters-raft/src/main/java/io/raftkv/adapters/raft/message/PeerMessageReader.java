@@ -179,17 +179,11 @@ final class PeerMessageReader {
     long lastLogTerm = in.hasRemaining() ? in.getLong() : -1;
     NodeCondition condition = in.hasRemaining() && in.get() != 0 ? condition() : null;
     Map<String, String> others = in.hasRemaining() ? pairs() : Map.of();
-    if (condition != null && in.hasRemaining()) {
-      condition = condition.with(LeaderPreference.ofCode(text()));
-    }
+    condition = extended(condition, known -> known.with(LeaderPreference.ofCode(text())));
     List<String> securitySettings = in.hasRemaining() ? texts() : List.of();
-    if (condition != null && in.hasRemaining()) {
-      condition = condition.withLimitAndCommit(in.getLong(), text());
-    }
+    condition = extended(condition, known -> known.withLimitAndCommit(in.getLong(), text()));
     long storeMillis = in.hasRemaining() ? in.getLong() : StoreClock.UNKNOWN;
-    if (condition != null && in.hasRemaining()) {
-      condition = condition.withDelay(in.getLong());
-    }
+    condition = extended(condition, known -> known.withDelay(in.getLong()));
     // Version 1.2.0 defends every time that it has.
     boolean isConfirmed = in.hasRemaining() ? in.get() != 0 : storeMillis != StoreClock.UNKNOWN;
     boolean isCorrecting = in.hasRemaining() && in.get() != 0;
@@ -218,6 +212,16 @@ final class PeerMessageReader {
         condition,
         securitySettings,
         new StoreClock.Report(storeMillis, isConfirmed, isCorrecting));
+  }
+
+  private interface Extension {
+    NodeCondition read(NodeCondition known) throws MalformedBytesException;
+  }
+
+  /** Reads further fields of a condition, if the report has them. */
+  private @Nullable NodeCondition extended(@Nullable NodeCondition known, Extension more)
+      throws MalformedBytesException {
+    return known != null && in.hasRemaining() ? more.read(known) : known;
   }
 
   /** Reads names and values by turns. */

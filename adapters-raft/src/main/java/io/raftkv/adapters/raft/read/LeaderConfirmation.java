@@ -1,10 +1,8 @@
 package io.raftkv.adapters.raft.read;
 
 import io.raftkv.adapters.raft.group.CurrentReplica;
-import io.raftkv.adapters.raft.group.RaftThreads;
-import io.raftkv.adapters.raft.member.LocalIdentity;
+import io.raftkv.adapters.raft.group.GroupContext;
 import io.raftkv.adapters.raft.message.PeerMessage;
-import io.raftkv.adapters.raft.peer.PeerCalls;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import io.raftkv.adapters.raft.support.Timeouts;
 import java.time.Duration;
@@ -86,12 +84,8 @@ public final class LeaderConfirmation {
   }
 
   /** Returns voters that are asked over the network, each with the deadline. */
-  public static Voters overNetwork(
-      LocalIdentity identity,
-      CurrentReplica current,
-      PeerCalls peers,
-      RaftThreads threads,
-      Duration deadline) {
+  public static Voters overNetwork(GroupContext context, Duration deadline) {
+    CurrentReplica current = context.current();
     return new Voters() {
       @Override
       public @Nullable ReplicaInfo info() {
@@ -105,10 +99,11 @@ public final class LeaderConfirmation {
 
       @Override
       public CompletableFuture<Long> termAt(String address) {
-        UUID clusterId = identity.clusterId();
+        UUID clusterId = context.identity().clusterId();
         return clusterId == null
             ? CompletableFuture.completedFuture(-1L)
-            : peers
+            : context
+                .peers()
                 .call(address, new PeerMessage.TermRequest(clusterId), deadline)
                 .handle(
                     (response, error) ->
@@ -117,7 +112,7 @@ public final class LeaderConfirmation {
 
       @Override
       public void runLater(Runnable task) {
-        threads.after(PROMPT_RESPONSE, task);
+        context.threads().after(PROMPT_RESPONSE, task);
       }
     };
   }

@@ -1,6 +1,7 @@
 package io.raftkv.adapters.raft.read;
 
 import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.GroupContext;
 import io.raftkv.adapters.raft.group.ServingState;
 import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.member.Member;
@@ -38,16 +39,11 @@ public final class LeaseRenewalForwarder implements LeaseRenewer, LeaderTerm {
   private volatile LeaseRenewer own = LeaseRenewer.NONE;
 
   public LeaseRenewalForwarder(
-      LocalIdentity identity,
-      ServingState serving,
-      CurrentReplica current,
-      PeerCalls peers,
-      LeaderConfirmation confirmation,
-      Duration leaderTimeout) {
-    this.identity = identity;
-    this.serving = serving;
-    this.current = current;
-    this.peers = peers;
+      GroupContext context, LeaderConfirmation confirmation, Duration leaderTimeout) {
+    this.identity = context.identity();
+    this.serving = context.serving();
+    this.current = context.current();
+    this.peers = context.peers();
     this.confirmation = confirmation;
     this.leaderTimeout = leaderTimeout;
   }
@@ -115,6 +111,7 @@ public final class LeaseRenewalForwarder implements LeaseRenewer, LeaderTerm {
             : new Response.Remaining(numbers);
       }
       case PeerMessage.AccessChanged _ -> new Response.AccessChanged();
+      case PeerMessage.Refused(Refusal why) -> new Response.Refused(why);
       case null, default -> new Response.Refused(Refusal.NO_LEADER);
     };
   }
@@ -131,7 +128,10 @@ public final class LeaseRenewalForwarder implements LeaseRenewer, LeaderTerm {
                           new PeerMessage.LeasesRemain(
                               Stream.concat(millis.stream(), Stream.of(revision)).toList());
                       case Response.AccessChanged _ -> new PeerMessage.AccessChanged();
-                      case Response.Refused _ -> new PeerMessage.NotLeader();
+                      case Response.Refused(Refusal why) ->
+                          why == Refusal.NOT_PRIMARY
+                              ? new PeerMessage.Refused(why)
+                              : new PeerMessage.NotLeader();
                     });
   }
 }

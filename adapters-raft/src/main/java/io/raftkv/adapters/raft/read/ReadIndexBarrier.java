@@ -1,6 +1,7 @@
 package io.raftkv.adapters.raft.read;
 
 import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.GroupContext;
 import io.raftkv.adapters.raft.group.RaftThreads;
 import io.raftkv.adapters.raft.group.ServingState;
 import io.raftkv.adapters.raft.member.LocalIdentity;
@@ -95,23 +96,18 @@ public final class ReadIndexBarrier implements ReadBarrier {
   }
 
   public ReadIndexBarrier(
-      LocalIdentity identity,
-      ServingState serving,
-      CurrentReplica current,
-      PeerCalls peers,
+      GroupContext context,
       LeaderConfirmation confirmation,
-      AppliedIndex applied,
-      RaftThreads threads,
       RaftObserver observer,
       Duration timeout,
       Duration leaderTimeout) {
-    this.identity = identity;
-    this.serving = serving;
-    this.current = current;
-    this.peers = peers;
+    this.identity = context.identity();
+    this.serving = context.serving();
+    this.current = context.current();
+    this.peers = context.peers();
     this.confirmation = confirmation;
-    this.applied = applied;
-    this.threads = threads;
+    this.applied = context.applied();
+    this.threads = context.threads();
     this.observer = observer;
     this.timeout = timeout;
     this.leaderTimeout = leaderTimeout;

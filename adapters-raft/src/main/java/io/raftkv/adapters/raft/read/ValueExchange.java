@@ -1,6 +1,7 @@
 package io.raftkv.adapters.raft.read;
 
 import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.GroupContext;
 import io.raftkv.adapters.raft.group.ServingState;
 import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.message.PeerMessage;
@@ -42,12 +43,11 @@ public final class ValueExchange implements ValueReplicas {
   /** The times at which members were found silent, by their addresses. */
   private final Map<String, Long> silentNanos = new ConcurrentHashMap<>();
 
-  public ValueExchange(
-      LocalIdentity identity, ServingState serving, CurrentReplica current, PeerCalls peers) {
-    this.identity = identity;
-    this.serving = serving;
-    this.current = current;
-    this.peers = peers;
+  public ValueExchange(GroupContext context) {
+    this.identity = context.identity();
+    this.serving = context.serving();
+    this.current = context.current();
+    this.peers = context.peers();
   }
 
   /** Sets the state from which the other members are served, and returns this object. */

@@ -1,6 +1,7 @@
 package io.raftkv.adapters.raft.swap;
 
 import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.GroupContext;
 import io.raftkv.adapters.raft.group.JoinState;
 import io.raftkv.adapters.raft.group.RaftThreads;
 import io.raftkv.adapters.raft.group.ServingState;
@@ -10,7 +11,6 @@ import io.raftkv.adapters.raft.membership.MembershipClient;
 import io.raftkv.adapters.raft.message.PeerMessage;
 import io.raftkv.adapters.raft.message.PeerMessage.ChangeKind;
 import io.raftkv.adapters.raft.options.StartMode;
-import io.raftkv.adapters.raft.peer.PeerCalls;
 import io.raftkv.adapters.raft.swap.SwapRule.Step;
 import io.raftkv.adapters.raft.swap.SwapStatus.Stage;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
@@ -51,23 +51,15 @@ public final class SwapCompletion {
    *
    * @param seed the seed with which the cluster began; null if it does not come from a swap
    */
-  public SwapCompletion(
-      @Nullable Seed seed,
-      LocalIdentity identity,
-      JoinState joinState,
-      ServingState serving,
-      CurrentReplica current,
-      PeerCalls peers,
-      MembershipClient changes,
-      RaftThreads threads) {
+  public SwapCompletion(GroupContext context, @Nullable Seed seed, MembershipClient changes) {
     this.seed = seed;
-    this.identity = identity;
-    this.joinState = joinState;
-    this.serving = serving;
-    this.current = current;
-    this.calls = new SwapCalls(peers);
+    this.identity = context.identity();
+    this.joinState = context.joinState();
+    this.serving = context.serving();
+    this.current = context.current();
+    this.calls = new SwapCalls(context.peers());
     this.changes = changes;
-    this.threads = threads;
+    this.threads = context.threads();
   }
 
   /** Returns this node's report for a member that is being swapped. Does not block. */

@@ -10,6 +10,7 @@ import static org.mockito.Mockito.spy;
 import static org.mockito.Mockito.when;
 
 import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.GroupContexts;
 import io.raftkv.adapters.raft.group.RaftThreads;
 import io.raftkv.adapters.raft.log.LogPosition;
 import io.raftkv.adapters.raft.member.Incarnation;
@@ -51,15 +52,10 @@ final class StatusGossipTest {
         .work(any());
     gossip =
         new StatusGossip(
-            identity,
-            mock(),
-            mock(),
-            current,
-            mock(),
+            GroupContexts.of(identity, current, threads),
             mock(),
             new PeerStatusTable(System::nanoTime),
             mock(),
-            threads,
             mock(),
             mock());
   }

@@ -10,6 +10,7 @@ import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.GroupContexts;
 import io.raftkv.adapters.raft.group.RaftThreads;
 import io.raftkv.adapters.raft.group.ServingState;
 import io.raftkv.adapters.raft.member.LocalIdentity;
@@ -31,17 +32,11 @@ final class ReplicaEventHandlerTest {
   private final ServingState serving = new ServingState("");
   private final ReplicaEventHandler handler =
       new ReplicaEventHandler(
-          "",
-          identity,
-          serving,
-          current,
+          GroupContexts.of(identity, serving, current, applied, threads),
           mock(),
-          mock(),
-          applied,
           mock(),
           supervisor,
           leave,
-          threads,
           mock());
 
   @Test

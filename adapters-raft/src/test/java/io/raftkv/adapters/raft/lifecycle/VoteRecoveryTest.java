@@ -14,6 +14,7 @@ import static org.mockito.Mockito.when;
 
 import io.raftkv.adapters.raft.gossip.PeerStatusTable;
 import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.GroupContexts;
 import io.raftkv.adapters.raft.group.ServingState;
 import io.raftkv.adapters.raft.log.LogPosition;
 import io.raftkv.adapters.raft.log.VoteLimit;
@@ -61,7 +62,8 @@ final class VoteRecoveryTest {
     when(reports.recent(any())).thenAnswer(call -> recent.get(call.<String>getArgument(0)));
     when(reports.all()).thenAnswer(_ -> List.copyOf(recent.values()));
     var identity = new LocalIdentity("n1", "n1:1", new Release("1", 9), Path.of(""), null);
-    return new VoteRecovery(identity, serving, current, reports, limit, supervisor);
+    return new VoteRecovery(
+        GroupContexts.of(identity, serving, current), reports, limit, supervisor);
   }
 
   private void report(String name, String role, long term, long index) {

@@ -14,8 +14,10 @@ import static org.mockito.Mockito.when;
 import io.raftkv.adapters.raft.gossip.PeerStatusTable;
 import io.raftkv.adapters.raft.gossip.StatusGossip;
 import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.GroupContexts;
 import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.message.PeerMessage.ChangeKind;
+import io.raftkv.adapters.raft.options.RaftOptions;
 import io.raftkv.adapters.raft.replica.AdminResult;
 import io.raftkv.adapters.raft.replica.Members;
 import io.raftkv.adapters.raft.replica.Replica;
@@ -63,7 +65,9 @@ final class MembershipChangerTest {
     when(replica.leads()).thenReturn(true);
     when(replica.transfer(any(), any()))
         .thenReturn(CompletableFuture.completedFuture(new AdminResult.Done()));
-    changer = new MembershipChanger("shard-1", identity, current, mock(), reports, gossip);
+    RaftOptions options = mock();
+    when(options.group()).thenReturn("shard-1");
+    changer = new MembershipChanger(GroupContexts.of(options, identity, current), reports, gossip);
   }
 
   private void stop(String nodeId) {

@@ -7,6 +7,7 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.GroupContexts;
 import io.raftkv.adapters.raft.group.ServingState;
 import io.raftkv.adapters.raft.member.Incarnation;
 import io.raftkv.adapters.raft.member.LocalIdentity;
@@ -69,6 +70,16 @@ final class LeaseRenewalForwarderTest {
         node(2, CompletableFuture.completedFuture(older)).send(RENEWAL).join());
   }
 
+  /** A follower repeats a request that finds no leader, until its timeout. */
+  @ParameterizedTest
+  @CsvSource({"NOT_PRIMARY, NOT_PRIMARY", "NO_LEADER, NO_LEADER", "SHUTTING_DOWN, NO_LEADER"})
+  void aFollowerLearnsThatItsClusterIsNoPrimary(Refusal atLeader, Refusal atFollower) {
+    LeaseRenewalForwarder leader = node(2, new CompletableFuture<>());
+    var _ = leader.over(_ -> CompletableFuture.completedFuture(new Response.Refused(atLeader)));
+    assertEquals(
+        new Response.Refused(atFollower), node(2, leader.handle(RENEWAL)).send(RENEWAL).join());
+  }
+
   @Test
   void aConfirmationSaysNothingOfALaterTerm() {
     CurrentReplica current = mock();
@@ -76,7 +87,7 @@ final class LeaseRenewalForwarderTest {
     CompletableFuture<OptionalLong> round = new CompletableFuture<>();
     when(confirmation.confirm()).thenReturn(round);
     LeaderTerm leader =
-        new LeaseRenewalForwarder(mock(), mock(), current, mock(), confirmation, Duration.ZERO);
+        new LeaseRenewalForwarder(GroupContexts.of(current), confirmation, Duration.ZERO);
     when(current.info()).thenReturn(leading(1));
     CompletableFuture<Long> confirmed = leader.confirmed();
     when(current.info()).thenReturn(leading(3));
@@ -101,6 +112,8 @@ final class LeaseRenewalForwarderTest {
     PeerCalls peers = mock();
     when(peers.call(eq("a2"), any(), any())).thenReturn(response);
     return new LeaseRenewalForwarder(
-        identity, new ServingState(""), current, peers, mock(), Duration.ofSeconds(1));
+        GroupContexts.of(identity, new ServingState(""), current, peers),
+        mock(),
+        Duration.ofSeconds(1));
   }
 }

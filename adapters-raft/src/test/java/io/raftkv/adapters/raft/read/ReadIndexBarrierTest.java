@@ -11,6 +11,7 @@ import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.GroupContexts;
 import io.raftkv.adapters.raft.group.RaftThreads;
 import io.raftkv.adapters.raft.group.ServingState;
 import io.raftkv.adapters.raft.member.LocalIdentity;
@@ -49,13 +50,8 @@ final class ReadIndexBarrierTest {
   private final Executor loop = tasks::add;
   private final ReadIndexBarrier barrier =
       new ReadIndexBarrier(
-          identity,
-          serving,
-          current,
-          peers,
+          GroupContexts.of(identity, serving, current, peers, new AppliedIndex(), threads),
           confirmation,
-          new AppliedIndex(),
-          threads,
           mock(),
           Duration.ZERO,
           Duration.ZERO);
@@ -159,7 +155,9 @@ final class ReadIndexBarrierTest {
 
   @Test
   void onlyTheTermOfAVoterConfirmsALeader() {
-    var voters = LeaderConfirmation.overNetwork(identity, current, peers, threads, Duration.ZERO);
+    var voters =
+        LeaderConfirmation.overNetwork(
+            GroupContexts.of(identity, current, peers, threads), Duration.ZERO);
     when(identity.clusterId()).thenReturn(new UUID(1, 1));
     when(current.term()).thenReturn(4L);
     when(peers.call(any(), any(), any()))

@@ -9,6 +9,7 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.GroupContexts;
 import io.raftkv.adapters.raft.group.RaftThreads;
 import io.raftkv.adapters.raft.group.ServingState;
 import io.raftkv.adapters.raft.replica.AppliedIndex;
@@ -36,13 +37,8 @@ final class StaleReadsTest {
   private final ServingState serving = new ServingState("");
   private final ReadIndexBarrier barrier =
       new ReadIndexBarrier(
-          mock(),
-          serving,
-          current,
-          mock(),
+          GroupContexts.of(serving, current, applied, threads),
           confirmation,
-          applied,
-          threads,
           mock(),
           Duration.ZERO,
           Duration.ZERO);

@@ -36,6 +36,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -123,8 +124,10 @@ final class RatisWorkaroundsTest {
     RaftGroup leader = nodes.get(nodes.leader()).node();
     String gone = nodes.other(nodes.leader());
     long index = applied(leader, put("k", 3)).index();
-    Replica replica = ((CurrentReplica) field(leader, "current").get(leader)).get();
-    TestNodes.await("it has the entry", () -> replica.followerIndexes().get(gone) >= index);
+    Replica replica =
+        Objects.requireNonNull(((CurrentReplica) field(leader, "current").get(leader)).get());
+    TestNodes.await(
+        "it has the entry", () -> replica.followerIndexes().getOrDefault(gone, 0L) >= index);
     nodes.stop(gone);
 
     // The call to the follower then fails before Ratis looks at it.

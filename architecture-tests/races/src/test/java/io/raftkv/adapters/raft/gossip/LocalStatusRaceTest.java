@@ -4,6 +4,7 @@ import static io.raftkv.races.Race.untraced;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.adapters.raft.group.GroupContext;
 import io.raftkv.adapters.raft.group.JoinState;
 import io.raftkv.adapters.raft.group.ServingState;
 import io.raftkv.adapters.raft.member.LocalIdentity;
@@ -57,6 +58,7 @@ final class LocalStatusRaceTest {
         });
   }
 
+  @SuppressWarnings("NullAway") // a report needs no options, calls or threads
   private static LocalStatus statusOf(RacingReplica node) {
     PeerNetwork network = Fields.allocate(PeerNetwork.class);
     PeerGroups groups = Fields.allocate(PeerGroups.class);
@@ -67,12 +69,16 @@ final class LocalStatusRaceTest {
     Release release = new Release("1", 1);
     LocalIdentity first = new LocalIdentity("n1", "n1:0", release, Path.of("first"), null);
     return new LocalStatus(
+        new GroupContext(
+            null,
+            new LocalIdentity("n1", "n1:0", release, Path.of("shard"), first),
+            new JoinState(new StartMode.Join()),
+            new ServingState("shard"),
+            node.current,
+            new AppliedIndex(),
+            null,
+            null),
         network,
-        new LocalIdentity("n1", "n1:0", release, Path.of("shard"), first),
-        new JoinState(new StartMode.Join()),
-        new ServingState("shard"),
-        node.current,
-        new AppliedIndex(),
         StoreClock.trusting("n1", InstantSource.fixed(Instant.EPOCH), () -> 0));
   }
 }
