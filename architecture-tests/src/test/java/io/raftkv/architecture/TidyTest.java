@@ -1,8 +1,17 @@
 package io.raftkv.architecture;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.source.tree.CompilationUnitTree;
+import com.sun.source.tree.MethodTree;
+import com.sun.source.tree.Tree;
+import com.sun.source.util.JavacTask;
+import com.sun.source.util.SourcePositions;
+import com.sun.source.util.TreeScanner;
+import com.sun.source.util.Trees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,13 +21,15 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.tools.JavaCompiler;
+import javax.tools.ToolProvider;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The style guide as a test. Each failure names the line and says what to do instead. */
 final class TidyTest {
   private static final int METHOD_LINES_MAX = 60;
-  // A method starts at an indentation of two or four, and ends at the same indentation.
-  private static final Pattern METHOD = Pattern.compile("^( {2}| {4})[\\w@<].*\\) .*\\{$");
   private static final Map<Pattern, String> BANNED =
       Map.of(
           Pattern.compile("\\bTODO\\b|\\bFIXME\\b|\\bX" + "XX\\b"), "open an issue instead",
@@ -60,6 +71,46 @@ final class TidyTest {
       check(House.ROOT.relativize(source).toString(), Files.readAllLines(source));
     }
     assertTrue(findings.isEmpty(), String.join("\n", findings));
+  }
+
+  @Test
+  void methodsAreShort() throws IOException {
+    assertEquals(List.of(), longMethods(House.sources()), "split these methods");
+  }
+
+  @Test
+  void aLongConstructorWithAWrappedSignatureIsFound(@TempDir Path folder) throws IOException {
+    String text = "class A {\n  A(\n      int a) {" + "\n".repeat(METHOD_LINES_MAX - 1) + "}\n}";
+    Path file = Files.writeString(folder.resolve("A.java"), text);
+    assertEquals(List.of(file + ":2"), longMethods(List.of(file)));
+  }
+
+  /** Counts from the line with a method's type or name, so that its annotations are free. */
+  private static List<String> longMethods(List<Path> sources) throws IOException {
+    List<String> found = new ArrayList<>();
+    JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
+    try (var files = compiler.getStandardFileManager(null, null, UTF_8)) {
+      var task =
+          (JavacTask)
+              compiler.getTask(
+                  null, files, null, null, null, files.getJavaFileObjectsFromPaths(sources));
+      SourcePositions positions = Trees.instance(task).getSourcePositions();
+      for (CompilationUnitTree unit : task.parse()) {
+        new TreeScanner<@Nullable Void, @Nullable Void>() {
+          @Override
+          public @Nullable Void visitMethod(MethodTree method, @Nullable Void unused) {
+            Tree head = method.getReturnType() == null ? method : method.getReturnType();
+            long first = unit.getLineMap().getLineNumber(positions.getStartPosition(unit, head));
+            long last = unit.getLineMap().getLineNumber(positions.getEndPosition(unit, method));
+            if (last - first >= METHOD_LINES_MAX) {
+              found.add(unit.getSourceFile().getName() + ":" + first);
+            }
+            return super.visitMethod(method, null);
+          }
+        }.scan(unit, null);
+      }
+    }
+    return found;
   }
 
   @Test
@@ -128,20 +179,8 @@ final class TidyTest {
   private void check(String name, List<String> lines) {
     boolean test = name.contains("src/test/") || name.contains("testkit/");
     boolean tool = name.contains("src/train");
-    int methodStart = -1;
-    String methodEnd = "";
     for (int i = 0; i < lines.size(); i++) {
       String line = lines.get(i);
-      Matcher method = METHOD.matcher(line);
-      if (method.matches() && !line.contains(" class ") && !line.contains(" record ")) {
-        methodStart = i;
-        methodEnd = method.group(1) + "}";
-      } else if (methodStart >= 0 && line.equals(methodEnd)) {
-        if (i - methodStart + 1 > METHOD_LINES_MAX) {
-          findings.add(name + ":" + (methodStart + 1) + ": a method of over 60 lines; split it");
-        }
-        methodStart = -1;
-      }
       int number = i + 1;
       if (!tool) {
         BANNED.forEach(

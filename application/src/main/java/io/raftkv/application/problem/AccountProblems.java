@@ -52,11 +52,9 @@ public final class AccountProblems {
   public static Problem of(AccessRefusal why) {
     return switch (why) {
       case NAME_TAKEN -> conflict("username_taken", "a user has that name; choose another one");
-      case NO_SUCH_USER ->
-          new Problem(Kind.NOT_FOUND, "user_not_found", "there is no such user; list the users");
+      case NO_SUCH_USER -> notFound("user_not_found", "there is no such user; list the users");
       case NO_SUCH_KEY ->
-          new Problem(
-              Kind.NOT_FOUND, "api_key_not_found", "there is no such API key; list the API keys");
+          notFound("api_key_not_found", "there is no such API key; list the API keys");
       case KEY_TAKEN ->
           conflict(
               "api_key_taken", "this API key exists already; give another key, or leave it out");
@@ -77,13 +75,10 @@ public final class AccountProblems {
           Problems.invalid(
               "scoped_admin", "an admin reaches all keys: give no scopes, or another role");
       case ROLE_TAKEN -> conflict("role_taken", "a role has that name; choose another one");
-      case NO_SUCH_ROLE ->
-          new Problem(Kind.NOT_FOUND, "role_not_found", "there is no such role; list the roles");
-      case ROLE_NOT_GIVEN ->
-          new Problem(Kind.NOT_FOUND, "role_not_granted", "the user does not have that role");
+      case NO_SUCH_ROLE -> notFound("role_not_found", "there is no such role; list the roles");
+      case ROLE_NOT_GIVEN -> notFound("role_not_granted", "the user does not have that role");
       case NO_SUCH_PERMISSION ->
-          new Problem(
-              Kind.NOT_FOUND,
+          notFound(
               "permission_not_found",
               "the role has no permission for exactly this range of keys; look at the role");
       case TOO_MANY_ROLES ->
@@ -120,5 +115,9 @@ public final class AccountProblems {
 
   private static Problem conflict(String code, String message) {
     return new Problem(Kind.CONFLICT, code, message);
+  }
+
+  private static Problem notFound(String code, String message) {
+    return new Problem(Kind.NOT_FOUND, code, message);
   }
 }

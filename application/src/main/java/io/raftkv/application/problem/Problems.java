@@ -362,20 +362,7 @@ public final class Problems {
 
   private static Problem of(Outcome outcome) {
     return switch (outcome) {
-      case Outcome.PreconditionFailed failed ->
-          new Problem(
-              Kind.PRECONDITION_FAILED,
-              "precondition_failed",
-              failed.currentVersion() == 0
-                  ? "precondition failed: the key does not exist"
-                  : "precondition failed: the key is at revision " + failed.currentRevision(),
-              Map.of(
-                  "change",
-                  Integer.toString(failed.change()),
-                  "current_version",
-                  Long.toString(failed.currentVersion()),
-                  "current_revision",
-                  Long.toString(failed.currentRevision())));
+      case Outcome.PreconditionFailed failed -> preconditionFailed(failed);
       case Outcome.KeyNotFound _ -> keyNotFound();
       case Outcome.RequestForgotten(long upTo) ->
           new Problem(
@@ -424,6 +411,22 @@ public final class Problems {
           throw new IllegalStateException(
               "the store answered " + outcome.getClass().getSimpleName());
     };
+  }
+
+  private static Problem preconditionFailed(Outcome.PreconditionFailed failed) {
+    return new Problem(
+        Kind.PRECONDITION_FAILED,
+        "precondition_failed",
+        failed.currentVersion() == 0
+            ? "precondition failed: the key does not exist"
+            : "precondition failed: the key is at revision " + failed.currentRevision(),
+        Map.of(
+            "change",
+            Integer.toString(failed.change()),
+            "current_version",
+            Long.toString(failed.currentVersion()),
+            "current_revision",
+            Long.toString(failed.currentRevision())));
   }
 
   private static Problem unavailable(String code, String message) {

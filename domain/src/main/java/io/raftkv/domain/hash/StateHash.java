@@ -278,24 +278,7 @@ public final class StateHash implements AuthStateListener, KeyHash {
         head.putInt(AUTH_STATE);
         fields(1, revision, 0);
       }
-      case User user -> {
-        byte[] password = user.passwordHash().getBytes(StandardCharsets.UTF_8);
-        begin(
-            3 * FIXED_BYTES
-                + user.name().length()
-                + password.length
-                + user.scope().bytes()
-                + user.roles().size() * (Integer.BYTES + User.NAME_CHARS_MAX));
-        head.putInt(AUTH_STATE);
-        fields(2, user.id());
-        text(user.name().getBytes(StandardCharsets.UTF_8));
-        text(password);
-        head.put((byte) user.role().level());
-        scope(user.scope());
-        head.put((byte) (user.disabled() ? 1 : 0)).put((byte) (user.loopbackOnly() ? 1 : 0));
-        head.putLong(user.epoch()).putLong(user.createdMillis()).putLong(user.updatedMillis());
-        user.roles().forEach(role -> text(role.getBytes(StandardCharsets.UTF_8)));
-      }
+      case User user -> user(user);
       case ApiKey key -> {
         byte[] name = key.name().getBytes(StandardCharsets.UTF_8);
         begin(4 * FIXED_BYTES + name.length + key.scope().bytes());
@@ -333,6 +316,25 @@ public final class StateHash implements AuthStateListener, KeyHash {
     }
     sha256.update(head.array(), 0, head.position());
     end();
+  }
+
+  private void user(User user) {
+    byte[] password = user.passwordHash().getBytes(StandardCharsets.UTF_8);
+    begin(
+        3 * FIXED_BYTES
+            + user.name().length()
+            + password.length
+            + user.scope().bytes()
+            + user.roles().size() * (Integer.BYTES + User.NAME_CHARS_MAX));
+    head.putInt(AUTH_STATE);
+    fields(2, user.id());
+    text(user.name().getBytes(StandardCharsets.UTF_8));
+    text(password);
+    head.put((byte) user.role().level());
+    scope(user.scope());
+    head.put((byte) (user.disabled() ? 1 : 0)).put((byte) (user.loopbackOnly() ? 1 : 0));
+    head.putLong(user.epoch()).putLong(user.createdMillis()).putLong(user.updatedMillis());
+    user.roles().forEach(role -> text(role.getBytes(StandardCharsets.UTF_8)));
   }
 
   private void permission(Permission permission) {

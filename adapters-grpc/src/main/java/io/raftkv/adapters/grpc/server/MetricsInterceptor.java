@@ -64,37 +64,10 @@ public final class MetricsInterceptor implements ServerInterceptor {
         ids.choose(headers.get(REQUEST_ID_HEADER), CallAdmission.single(headers, TRACEPARENT));
     Ending ending = new Ending(call, trace);
     observer.started(ending.name);
-    ServerCall<Q, R> metered =
-        new SimpleForwardingServerCall<>(call) {
-          private boolean headersSent;
-
-          @Override
-          public void sendHeaders(Metadata responseHeaders) {
-            headersSent = true;
-            responseHeaders.put(REQUEST_ID_HEADER, trace.requestId());
-            super.sendHeaders(responseHeaders);
-          }
-
-          @Override
-          public void sendMessage(R message) {
-            observer.sent(sizeOf(message));
-            super.sendMessage(message);
-            ending.request.answered();
-          }
-
-          @Override
-          public void close(Status status, Metadata trailers) {
-            if (!headersSent) { // in this case the trailers are the only headers
-              trailers.put(REQUEST_ID_HEADER, trace.requestId());
-            }
-            ending.report(status.getCode());
-            super.close(status, trailers);
-          }
-        };
     ServerCall.Listener<Q> listener =
         Contexts.interceptCall(
             Context.current().withValues(TRACE, trace, REQUEST, ending.request),
-            metered,
+            metered(call, trace, ending),
             headers,
             next);
     Excess excess = ending.request.excess();
@@ -121,6 +94,36 @@ public final class MetricsInterceptor implements ServerInterceptor {
         ending.report(Status.Code.INTERNAL);
         ending.keepIfSlow();
         super.onComplete();
+      }
+    };
+  }
+
+  private <Q, R> ServerCall<Q, R> metered(
+      ServerCall<Q, R> call, RequestTrace trace, Ending ending) {
+    return new SimpleForwardingServerCall<>(call) {
+      private boolean headersSent;
+
+      @Override
+      public void sendHeaders(Metadata responseHeaders) {
+        headersSent = true;
+        responseHeaders.put(REQUEST_ID_HEADER, trace.requestId());
+        super.sendHeaders(responseHeaders);
+      }
+
+      @Override
+      public void sendMessage(R message) {
+        observer.sent(sizeOf(message));
+        super.sendMessage(message);
+        ending.request.answered();
+      }
+
+      @Override
+      public void close(Status status, Metadata trailers) {
+        if (!headersSent) { // in this case the trailers are the only headers
+          trailers.put(REQUEST_ID_HEADER, trace.requestId());
+        }
+        ending.report(status.getCode());
+        super.close(status, trailers);
       }
     };
   }

@@ -139,13 +139,7 @@ public final class Recovery {
     for (int i = 0; i < segments.size(); i++) {
       SegmentFile segment = segments.get(i);
       if (i > 0 && segment.firstIndex() != next) {
-        return refused(
-            segment.firstIndex() > next
-                ? missing(log, next, segment.firstIndex() - 1)
-                : log.describe(segment.name())
-                    + " begins with entry "
-                    + segment.firstIndex()
-                    + ", and the segment before it ends behind that");
+        return refused(misfit(segment, next));
       }
       boolean last = i == segments.size() - 1;
       long before = replayed;
@@ -192,13 +186,14 @@ public final class Recovery {
         replayedBytes += unproven.to();
       }
     }
-    long lastIndex = next - 1;
-    if (lastIndex < base) {
-      // The unsynced end of the log is lost, but the snapshot holds it: continue after the
-      // snapshot.
-      lastIndex = base;
-      open = null;
-    }
+    // If the unsynced end of the log is lost, but the snapshot holds it, continue after that.
+    return next - 1 < base
+        ? checkEnd(base, base, marked, null, unproven)
+        : checkEnd(next - 1, base, marked, open, unproven);
+  }
+
+  private Result checkEnd(
+      long lastIndex, long base, long marked, @Nullable OpenEnd open, @Nullable Unproven unproven) {
     if (lastIndex < marked) {
       return refused(missing(log, lastIndex + 1, marked));
     }
@@ -211,6 +206,15 @@ public final class Recovery {
       }
     }
     return new Result.Recovered(lastIndex, base, replayed, replayedBytes, open, unproven, skipped);
+  }
+
+  private String misfit(SegmentFile segment, long next) {
+    return segment.firstIndex() > next
+        ? missing(log, next, segment.firstIndex() - 1)
+        : log.describe(segment.name())
+            + " begins with entry "
+            + segment.firstIndex()
+            + ", and the segment before it ends behind that";
   }
 
   /** Returns the message that these entries are missing in the log. */

@@ -101,41 +101,19 @@ final class OpenedLog {
         case Recovery.Result.Refused refused -> new Result.Refused(refused.reason());
         case Recovery.Result.Recovered recovered -> {
           warnOfMissingLog(folder, state.view());
-          Segment segment = resume(folder, recovered);
-          setAside(snapshots, recovered);
-          WalThreads threads = environment.threads();
-          SegmentSet segments = SegmentSet.of(folder, observer);
-          SegmentAllocator allocator =
-              new SegmentAllocator(folder, options.segmentBytes(), threads.allocation());
-          allocator.removeLeftovers();
-          allocator.prepare();
-          LogWriter writer =
-              new LogWriter(
-                  folder,
+          OpenedLog log =
+              assemble(
+                  environment,
                   options,
                   observer,
                   state,
-                  segments,
-                  allocator,
-                  DurableMark.open(folder),
-                  environment.salts(),
-                  segment,
-                  recovered.lastIndex());
-          Snapshotter snapshotter =
-              new Snapshotter(
+                  snapshotEnded,
+                  lock,
+                  values,
                   snapshots,
-                  new LogCompaction(folder, segments, options, observer),
-                  options.snapshotEvery(),
-                  () -> 1,
-                  observer,
-                  state,
-                  threads.snapshots(),
-                  snapshotEnded);
-          snapshotter.recovered(recovered.replayed(), recovered.replayedBytes());
-          values.scrub(state);
+                  recovered);
           opened = true;
-          yield new Result.Opened(
-              new OpenedLog(writer, snapshotter, threads, values, lock), ready(recovered));
+          yield new Result.Opened(log, ready(recovered));
         }
       };
     } catch (UnreadableBytesException e) {
@@ -149,6 +127,53 @@ final class OpenedLog {
         }
       }
     }
+  }
+
+  private static OpenedLog assemble(
+      WalEnvironment environment,
+      WalOptions options,
+      WalObserver observer,
+      ReplicatedState state,
+      Runnable snapshotEnded,
+      Closeable lock,
+      GroupValues values,
+      SnapshotFolder snapshots,
+      Recovery.Result.Recovered recovered)
+      throws IOException {
+    Folder folder = environment.log();
+    Segment segment = resume(folder, recovered);
+    setAside(snapshots, recovered);
+    WalThreads threads = environment.threads();
+    SegmentSet segments = SegmentSet.of(folder, observer);
+    SegmentAllocator allocator =
+        new SegmentAllocator(folder, options.segmentBytes(), threads.allocation());
+    allocator.removeLeftovers();
+    allocator.prepare();
+    LogWriter writer =
+        new LogWriter(
+            folder,
+            options,
+            observer,
+            state,
+            segments,
+            allocator,
+            DurableMark.open(folder),
+            environment.salts(),
+            segment,
+            recovered.lastIndex());
+    Snapshotter snapshotter =
+        new Snapshotter(
+            snapshots,
+            new LogCompaction(folder, segments, options, observer),
+            options.snapshotEvery(),
+            () -> 1,
+            observer,
+            state,
+            threads.snapshots(),
+            snapshotEnded);
+    snapshotter.recovered(recovered.replayed(), recovered.replayedBytes());
+    values.scrub(state);
+    return new OpenedLog(writer, snapshotter, threads, values, lock);
   }
 
   /** Makes room for the values in the log, but only if the log is known to have them. */

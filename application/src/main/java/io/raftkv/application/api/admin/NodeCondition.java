@@ -174,66 +174,36 @@ public record NodeCondition(
 
   /** Returns the same condition with this preference. */
   public NodeCondition with(LeaderPreference preference) {
-    return new NodeCondition(
-        term,
-        uptimeMillis,
-        sizeBytes,
-        quotaBytes,
-        diskFreeBytes,
-        lastBackupMillis,
-        stateIndex,
-        stateHash,
-        alarms,
-        secretFingerprints,
-        preference,
-        limitBytes,
-        commit,
-        delayMillis,
-        settings);
+    return changed(alarms, preference, limitBytes, commit, delayMillis, settings);
   }
 
   /** Returns the same condition with this limit and commit. */
   public NodeCondition withLimitAndCommit(long newLimitBytes, String newCommit) {
-    return new NodeCondition(
-        term,
-        uptimeMillis,
-        sizeBytes,
-        quotaBytes,
-        diskFreeBytes,
-        lastBackupMillis,
-        stateIndex,
-        stateHash,
-        alarms,
-        secretFingerprints,
-        leaderPreference,
-        newLimitBytes,
-        newCommit,
-        delayMillis,
-        settings);
+    return changed(alarms, leaderPreference, newLimitBytes, newCommit, delayMillis, settings);
   }
 
   /** Returns the same condition with this delay. */
   public NodeCondition withDelay(long millis) {
-    return new NodeCondition(
-        term,
-        uptimeMillis,
-        sizeBytes,
-        quotaBytes,
-        diskFreeBytes,
-        lastBackupMillis,
-        stateIndex,
-        stateHash,
-        alarms,
-        secretFingerprints,
-        leaderPreference,
-        limitBytes,
-        commit,
-        millis,
-        settings);
+    return changed(alarms, leaderPreference, limitBytes, commit, millis, settings);
   }
 
   /** Returns the same condition with these alarms. */
   public NodeCondition withAlarms(List<Alarm> raised) {
+    return changed(raised, leaderPreference, limitBytes, commit, delayMillis, settings);
+  }
+
+  /** Returns the same condition with these settings. */
+  public NodeCondition withSettings(@Nullable Map<String, String> shared) {
+    return changed(alarms, leaderPreference, limitBytes, commit, delayMillis, shared);
+  }
+
+  private NodeCondition changed(
+      List<Alarm> raised,
+      LeaderPreference preference,
+      long limit,
+      String build,
+      long delay,
+      @Nullable Map<String, String> shared) {
     return new NodeCondition(
         term,
         uptimeMillis,
@@ -245,30 +215,10 @@ public record NodeCondition(
         stateHash,
         raised,
         secretFingerprints,
-        leaderPreference,
-        limitBytes,
-        commit,
-        delayMillis,
-        settings);
-  }
-
-  /** Returns the same condition with these settings. */
-  public NodeCondition withSettings(@Nullable Map<String, String> shared) {
-    return new NodeCondition(
-        term,
-        uptimeMillis,
-        sizeBytes,
-        quotaBytes,
-        diskFreeBytes,
-        lastBackupMillis,
-        stateIndex,
-        stateHash,
-        alarms,
-        secretFingerprints,
-        leaderPreference,
-        limitBytes,
-        commit,
-        delayMillis,
+        preference,
+        limit,
+        build,
+        delay,
         shared);
   }
 }

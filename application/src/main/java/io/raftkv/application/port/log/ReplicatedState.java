@@ -1,7 +1,6 @@
 package io.raftkv.application.port.log;
 
 import io.raftkv.application.port.GrowthObserver;
-import io.raftkv.domain.BatchFormat;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Outcome;
@@ -81,70 +80,6 @@ public interface ReplicatedState {
 
   /** Returns the state of a state machine, whose growth is observed. */
   static ReplicatedState of(StateMachine machine, GrowthObserver growth) {
-    return new ReplicatedState() {
-      @Override
-      public synchronized List<Outcome> apply(LogEntry entry) {
-        growth.applying();
-        try {
-          return machine.apply(entry);
-        } finally {
-          growth.applied();
-        }
-      }
-
-      @Override
-      public List<StoredValue> neededValues(CommandBatch batch) {
-        return machine.neededValues(batch);
-      }
-
-      @Override
-      public AppliedState view() {
-        return machine.view();
-      }
-
-      @Override
-      public int formatInUse() {
-        if (machine.leases().hasHadCheckpoint()) {
-          return BatchFormat.TENTH; // a renewal may have to clear one
-        }
-        return machine.ownership().requiresFences()
-            ? BatchCodec.FENCES_FORMAT
-            : BatchCodec.OLDEST_FORMAT;
-      }
-
-      @Override
-      public synchronized StateImage image() {
-        return machine.image();
-      }
-
-      @Override
-      public boolean forEachStored(Consumer<StoredValue> visitor) {
-        return machine.forEachStored(visitor);
-      }
-
-      @Override
-      public synchronized void trimHistory() {
-        machine.history().trim();
-        machine.keySpace().trim(machine.view().revision());
-      }
-
-      @Override
-      public boolean dropCompacted() {
-        machine.eraseDropped();
-        return betweenEntries(machine::dropCompacted);
-      }
-
-      @Override
-      public synchronized StateLoader loader() {
-        StateLoader loader = machine.loader();
-        loader.onKey(growth::loading);
-        return loader;
-      }
-
-      @Override
-      public synchronized void install(StateLoader loaded, AppliedState view) {
-        machine.install(loaded, view);
-      }
-    };
+    return new MachineState(machine, growth);
   }
 }

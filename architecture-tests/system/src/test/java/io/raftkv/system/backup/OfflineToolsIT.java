@@ -115,6 +115,18 @@ final class OfflineToolsIT {
     }
     assertTrue(!dumped.out().contains("secret"), dumped.out());
 
+    assertRestores(data);
+
+    int offset = 32; // the first record
+    flipBit(segment, offset + 28 + 5);
+    Ended damaged = tool("verify", "--data-dir", data.toString());
+    assertEquals(1, damaged.code());
+    assertTrue(
+        damaged.err().contains(segment + " is corrupt at offset " + offset + ": "), damaged.err());
+    assertEquals(1, damaged.err().lines().count(), damaged.err());
+  }
+
+  private void assertRestores(Path data) throws Exception {
     Path snapshot = newestSnapshot(data);
     Path restored = folder.resolve("restored");
     Ended restore =
@@ -131,14 +143,6 @@ final class OfflineToolsIT {
       assertTrue(get(uri, "/stats").contains("\"key_count\":" + held), get(uri, "/stats"));
       assertEquals(0, server.terminate());
     }
-
-    int offset = 32; // the first record
-    flipBit(segment, offset + 28 + 5);
-    Ended damaged = tool("verify", "--data-dir", data.toString());
-    assertEquals(1, damaged.code());
-    assertTrue(
-        damaged.err().contains(segment + " is corrupt at offset " + offset + ": "), damaged.err());
-    assertEquals(1, damaged.err().lines().count(), damaged.err());
   }
 
   @Test

@@ -61,18 +61,7 @@ final class HungDiskIT {
         }
         disk.freeze();
         try {
-          Await.until(
-              ClusterProcesses.AGREEMENT,
-              "the node says why it should get no traffic",
-              () -> hung.client().get("/ready").code().equals("disk_stalled"));
-          assertEquals(
-              200, hung.client().get("/health").status(), "a restart would not repair the disk");
-          assertEquals(0, metric(hung, "raftkv_ready"));
-          Await.until(
-              ClusterProcesses.AGREEMENT,
-              "the alarm",
-              () -> metric(hung, "raftkv_alarm{code=\"disk_stalled\"}") == 1);
-          assertEquals(1, metric(hung, "raftkv_healthy"));
+          assertReportsItsDisk(hung);
           writer.awaitAcknowledged(100); // although the node was the leader
           ClusterNode leader = cluster.awaitLeader(others);
           assertNotEquals(hung, leader);
@@ -97,5 +86,19 @@ final class HungDiskIT {
       }
       hung.stop();
     }
+  }
+
+  private static void assertReportsItsDisk(ClusterNode hung) throws Exception {
+    Await.until(
+        ClusterProcesses.AGREEMENT,
+        "the node says why it should get no traffic",
+        () -> hung.client().get("/ready").code().equals("disk_stalled"));
+    assertEquals(200, hung.client().get("/health").status(), "a restart would not repair the disk");
+    assertEquals(0, metric(hung, "raftkv_ready"));
+    Await.until(
+        ClusterProcesses.AGREEMENT,
+        "the alarm",
+        () -> metric(hung, "raftkv_alarm{code=\"disk_stalled\"}") == 1);
+    assertEquals(1, metric(hung, "raftkv_healthy"));
   }
 }

@@ -135,17 +135,7 @@ final class TenantIT {
     }
     assertToolsMissTheShard(far, cluster.folder().resolve("rescued.rkv"));
     assertTrue(tool(0, "drill", "--from=" + backup).contains("2 keys at revision"));
-    for (ClusterNode node : cluster.nodes()) {
-      node.wipe();
-      tool(
-          0,
-          "restore",
-          "--from=" + backup,
-          "--data-dir=" + data(node),
-          "--node-id=" + node.name(),
-          "--initial-cluster=" + ClusterProcesses.initialCluster(cluster.nodes()));
-    }
-    cluster.startAll();
+    restoreAll(cluster, backup);
     assertEquals(holders, admin.nodes(id));
     NodeClient again = login(far);
     assertEquals("1", post(again, "/v3/kv/range", KEY).text("count"));
@@ -157,6 +147,20 @@ final class TenantIT {
         "the key ends with its lease",
         () -> !post(again, "/v3/kv/range", KEY).has("kvs"));
     assertLeasesFillTheQuota(again, admin.node().client());
+  }
+
+  private void restoreAll(ClusterProcesses cluster, Path backup) throws Exception {
+    for (ClusterNode node : cluster.nodes()) {
+      node.wipe();
+      tool(
+          0,
+          "restore",
+          "--from=" + backup,
+          "--data-dir=" + data(node),
+          "--node-id=" + node.name(),
+          "--initial-cluster=" + ClusterProcesses.initialCluster(cluster.nodes()));
+    }
+    cluster.startAll();
   }
 
   /** The leases are in the first group, and the shard's group must leave room for them. */

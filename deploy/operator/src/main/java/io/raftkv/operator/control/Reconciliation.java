@@ -69,9 +69,8 @@ final class Reconciliation {
         new ClusterObserver(
             context, inventory, secrets.client(clients, read, inventory.pods().values()));
     Map<Integer, Observation> observations = observe(observer, inventory, read);
-    Observation serving =
-        observations.getOrDefault(
-            read.serving() == null ? 0 : read.serving().number(), Observation.NONE);
+    int timeline = read.serving() == null ? 0 : read.serving().number();
+    Observation serving = observations.getOrDefault(timeline, Observation.NONE);
     OperatorState state = backups.poll(read, serving);
     if (!state.equals(read)) {
       stateConfigMap.write(state);
@@ -106,9 +105,7 @@ final class Reconciliation {
     }
     reconcileUsers(inventory, serving, stateConfigMap);
     Step shown = step.action() instanceof Step.Idle ? unfinished(step, state) : step;
-    problems.addAll(resourceSync.problems());
-    Stream.ofNullable(backups.problem()).forEach(problems::add);
-    problems.addAll(serving.alarms());
+    collectProblems(serving);
     ClusterStatus status =
         new StatusBuilder(input, shown, serving.serves(), problems)
             .status(
@@ -121,6 +118,12 @@ final class Reconciliation {
     return new Result(
         status,
         acted && !(step.action() instanceof Step.Drain) ? AFTER_STEP : pause(status, conditions));
+  }
+
+  private void collectProblems(Observation serving) {
+    problems.addAll(resourceSync.problems());
+    Stream.ofNullable(backups.problem()).forEach(problems::add);
+    problems.addAll(serving.alarms());
   }
 
   private void reconcileUsers(
