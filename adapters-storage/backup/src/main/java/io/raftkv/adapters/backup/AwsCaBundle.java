@@ -32,6 +32,23 @@ public final class AwsCaBundle {
     public SdkHttpClient.Builder<?> createHttpClientBuilder() {
       return httpClient(FILE);
     }
+
+    static UrlConnectionHttpClient.Builder httpClient(String file) {
+      UrlConnectionHttpClient.Builder builder = UrlConnectionHttpClient.builder();
+      return file.isEmpty() ? builder : builder.tlsTrustManagersProvider(() -> read(file));
+    }
+
+    private static TrustManager[] read(String file) {
+      try (InputStream pem = new FileInputStream(file)) {
+        PemText text = new PemText("the file", file, pem.readAllBytes());
+        return new TrustManager[] {
+          CaTrust.withDefaults(text.text().isEmpty() ? List.of() : text.certificates())
+        };
+      } catch (IOException | TlsException | GeneralSecurityException e) {
+        throw SdkClientException.create(
+            "AWS_CA_BUNDLE must name a file with certificates in PEM: " + e.getMessage());
+      }
+    }
   }
 
   /**
@@ -41,23 +58,6 @@ public final class AwsCaBundle {
   public static void applyToRoles() {
     if (!FILE.isEmpty()) {
       System.setProperty("software.amazon.awssdk.http.service.impl", HttpService.class.getName());
-    }
-  }
-
-  static UrlConnectionHttpClient.Builder httpClient(String file) {
-    UrlConnectionHttpClient.Builder builder = UrlConnectionHttpClient.builder();
-    return file.isEmpty() ? builder : builder.tlsTrustManagersProvider(() -> read(file));
-  }
-
-  private static TrustManager[] read(String file) {
-    try (InputStream pem = new FileInputStream(file)) {
-      PemText text = new PemText("the file", file, pem.readAllBytes());
-      return new TrustManager[] {
-        CaTrust.withDefaults(text.text().isEmpty() ? List.of() : text.certificates())
-      };
-    } catch (IOException | TlsException | GeneralSecurityException e) {
-      throw SdkClientException.create(
-          "AWS_CA_BUNDLE must name a file with certificates in PEM: " + e.getMessage());
     }
   }
 }

@@ -2,6 +2,10 @@ package io.raftkv.adapters.backup;
 
 import java.net.URI;
 import java.util.Optional;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkClientException;
@@ -44,12 +48,12 @@ public record S3Access(
   S3ClientBuilder builder() {
     S3ClientBuilder builder =
         S3Client.builder()
-            .httpClientBuilder(AwsCaBundle.httpClient(AwsCaBundle.FILE))
+            .httpClientBuilder(AwsCaBundle.HttpService.httpClient(AwsCaBundle.FILE))
             // Many other servers store the frames of the newer checksums as part of the data.
             // MultipartUpload sends an older checksum, which all servers know.
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);
-    key.map(S3Key::provider).ifPresent(builder::credentialsProvider);
+    key.map(S3Access::provider).ifPresent(builder::credentialsProvider);
     region.map(Region::of).ifPresent(builder::region);
     endpoint.ifPresent(
         url -> {
@@ -74,5 +78,12 @@ public record S3Access(
     } catch (SdkClientException noneIsNamed) {
       return Region.US_EAST_1;
     }
+  }
+
+  private static AwsCredentialsProvider provider(S3Key key) {
+    return StaticCredentialsProvider.create(
+        key.sessionToken.isEmpty()
+            ? AwsBasicCredentials.create(key.id, key.secret)
+            : AwsSessionCredentials.create(key.id, key.secret, key.sessionToken));
   }
 }

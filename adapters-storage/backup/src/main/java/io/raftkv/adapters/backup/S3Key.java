@@ -1,16 +1,12 @@
 package io.raftkv.adapters.backup;
 
 import java.util.Optional;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 
 /** An access key that is used only for S3. Its text shows no secret. Immutable. */
 public final class S3Key {
-  private final String id;
-  private final String secret;
-  private final String sessionToken;
+  final String id;
+  final String secret;
+  final String sessionToken;
 
   private S3Key(String id, String secret, String sessionToken) {
     this.id = id;
@@ -39,12 +35,5 @@ public final class S3Key {
       throw new IllegalArgumentException("the credentials for S3 must have no control characters");
     }
     return Optional.of(key);
-  }
-
-  AwsCredentialsProvider provider() {
-    return StaticCredentialsProvider.create(
-        sessionToken.isEmpty()
-            ? AwsBasicCredentials.create(id, secret)
-            : AwsSessionCredentials.create(id, secret, sessionToken));
   }
 }

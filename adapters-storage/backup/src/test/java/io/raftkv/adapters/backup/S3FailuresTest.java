@@ -165,7 +165,7 @@ final class S3FailuresTest {
         access
             .builder()
             .endpointOverride(url)
-            .httpClientBuilder(AwsCaBundle.httpClient(bundle))
+            .httpClientBuilder(AwsCaBundle.HttpService.httpClient(bundle))
             .build()) {
       BackupStore distrusting =
           BackupLocation.parse("s3://backups")
