@@ -17,10 +17,8 @@
 
   <dependencies>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-testkit</artifactId><scope>test</scope></dependency>
-    <!-- For the codecs and snapshots, and for the streams of etcd's watches. -->
-    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-storage</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-raft</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-grpc-etcd</artifactId><scope>test</scope></dependency>
+    <!-- For the core modules, the codecs and snapshots, and the streams of etcd's watches. -->
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bootstrap</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -31,6 +29,9 @@
         <configuration>
           <!-- This module has only tests, so the folder of main classes does not exist. -->
           <compilerArgs combine.children="append"><arg>-Xlint:-path</arg></compilerArgs>
+          <annotationProcessorPaths>
+            <path><groupId>com.google.dagger</groupId><artifactId>dagger-compiler</artifactId><version>${dagger.version}</version></path>
+          </annotationProcessorPaths>
         </configuration>
       </plugin>
     </plugins>

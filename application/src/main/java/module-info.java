@@ -8,31 +8,31 @@ module io.raftkv.application {
   requires java.naming;
   requires static transitive org.jspecify;
 
+  // The public packages, and those that their signatures need.
   exports io.raftkv.application.api;
   exports io.raftkv.application.api.admin;
   exports io.raftkv.application.api.auth;
   exports io.raftkv.application.api.kv;
   exports io.raftkv.application.api.lock;
   exports io.raftkv.application.api.watch;
-  exports io.raftkv.application.batching;
-  exports io.raftkv.application.budget;
-  exports io.raftkv.application.admission;
-  exports io.raftkv.application.clock;
-  exports io.raftkv.application.fairness;
-  exports io.raftkv.application.folder;
-  exports io.raftkv.application.load;
-  exports io.raftkv.application.undo;
-  exports io.raftkv.application.syntax;
   exports io.raftkv.application.port;
   exports io.raftkv.application.port.auth;
   exports io.raftkv.application.port.backup;
   exports io.raftkv.application.port.changelog;
   exports io.raftkv.application.port.log;
-  exports io.raftkv.application.problem;
   exports io.raftkv.application.trace;
+
+  // Not public, but named by the signatures that the adapters export.
+  exports io.raftkv.application.admission;
+  exports io.raftkv.application.batching;
+  exports io.raftkv.application.budget;
+  exports io.raftkv.application.clock;
+  exports io.raftkv.application.fairness;
+  exports io.raftkv.application.load;
+  exports io.raftkv.application.problem;
   exports io.raftkv.application.shard.rpc;
 
-  // The use cases, for the modules that assemble them.
+  // The use cases and their parts, for the adapters and for the modules that assemble them.
   exports io.raftkv.application.access to
       io.raftkv.bootstrap,
       io.raftkv.testkit;
@@ -47,8 +47,12 @@ module io.raftkv.application {
       io.raftkv.bootstrap,
       io.raftkv.bootstrap.tools,
       io.raftkv.testkit;
-  exports io.raftkv.application.standby to
+  exports io.raftkv.application.cluster to
       io.raftkv.bootstrap,
+      io.raftkv.testkit;
+  exports io.raftkv.application.folder to
+      io.raftkv.adapters.http,
+      io.raftkv.bootstrap.tools,
       io.raftkv.testkit;
   exports io.raftkv.application.group to
       io.raftkv.bootstrap,
@@ -57,26 +61,19 @@ module io.raftkv.application {
       io.raftkv.bootstrap,
       io.raftkv.bootstrap.config,
       io.raftkv.bootstrap.tools;
-  exports io.raftkv.application.lock to
-      io.raftkv.testkit;
-  exports io.raftkv.application.namespace to
-      io.raftkv.testkit;
-  exports io.raftkv.application.node to
-      io.raftkv.bootstrap;
   exports io.raftkv.application.lease to
       io.raftkv.bootstrap,
+      io.raftkv.testkit;
+  exports io.raftkv.application.lock to
       io.raftkv.testkit;
   exports io.raftkv.application.log to
       io.raftkv.benchmarks,
       io.raftkv.bootstrap,
       io.raftkv.testkit;
-  exports io.raftkv.application.standalone to
-      io.raftkv.bootstrap,
+  exports io.raftkv.application.namespace to
       io.raftkv.testkit;
-  exports io.raftkv.application.store to
-      io.raftkv.benchmarks,
-      io.raftkv.bootstrap,
-      io.raftkv.testkit;
+  exports io.raftkv.application.node to
+      io.raftkv.bootstrap;
   exports io.raftkv.application.shard to
       io.raftkv.bootstrap,
       io.raftkv.testkit;
@@ -86,6 +83,8 @@ module io.raftkv.application {
   exports io.raftkv.application.shard.control to
       io.raftkv.bootstrap,
       io.raftkv.testkit;
+  exports io.raftkv.application.shard.host to
+      io.raftkv.bootstrap;
   exports io.raftkv.application.shard.placement to
       io.raftkv.bootstrap,
       io.raftkv.testkit;
@@ -100,10 +99,30 @@ module io.raftkv.application {
   exports io.raftkv.application.shard.watch to
       io.raftkv.bootstrap,
       io.raftkv.testkit;
-  exports io.raftkv.application.shard.host to
-      io.raftkv.bootstrap;
+  exports io.raftkv.application.standalone to
+      io.raftkv.bootstrap,
+      io.raftkv.testkit;
+  exports io.raftkv.application.standby to
+      io.raftkv.bootstrap,
+      io.raftkv.testkit;
+  exports io.raftkv.application.store to
+      io.raftkv.benchmarks,
+      io.raftkv.bootstrap,
+      io.raftkv.testkit;
+  exports io.raftkv.application.syntax to
+      io.raftkv.adapters.grpc,
+      io.raftkv.adapters.grpc.etcd,
+      io.raftkv.adapters.http,
+      io.raftkv.adapters.raft,
+      io.raftkv.bootstrap,
+      io.raftkv.bootstrap.config,
+      io.raftkv.bootstrap.tools,
+      io.raftkv.testkit;
   exports io.raftkv.application.txn to
       io.raftkv.bootstrap.tools;
+  exports io.raftkv.application.undo to
+      io.raftkv.adapters.http,
+      io.raftkv.testkit;
   exports io.raftkv.application.watch to
       io.raftkv.bootstrap,
       io.raftkv.testkit;

@@ -9,9 +9,9 @@
 #  http_addr: ":8080"
 #  grpc_addr: ":9090"
 #  enable_grpc: true
+#  enable_http: true
 #  trusted_proxies: ""
 #  cors_origins: ""
-#  enable_http: true
 
 #storage:
 #  data_dir: ./data
@@ -101,10 +101,10 @@
 #  jwt_secret: ""                  # required if enabled: at least 32 random bytes, the same on all
 #                                  # nodes; in a list, the first signs and all verify
 #  token_expiry: 1h0m0s
+#  bcrypt_cost: 10
 #  admin_key: ""                   # only used at the first start, like the password
 #  admin_password: ""              # if "", the password is admin and works on this machine only
 #  reset_admin: false              # true for one start sets the password of admin to the one above
-#  bcrypt_cost: 10
 #  allow_anonymous: false          # true: requests without credentials are served too, while clients get theirs
 
 #tls:                              # if enabled, all connections use TLS; see docs/security.md

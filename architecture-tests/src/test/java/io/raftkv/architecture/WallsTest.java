@@ -12,6 +12,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.tngtech.archunit.core.domain.AccessTarget;
@@ -310,6 +311,59 @@ final class WallsTest {
         .check(CLASSES);
   }
 
+  /** The simulation could replace nothing else. */
+  @Test
+  void theCoreModulesKnowOnlyPortsAndOptions() {
+    classes()
+        .that()
+        .resideInAPackage("io.raftkv.bootstrap.core..")
+        .should()
+        .onlyDependOnClassesThat(
+            resideInAnyPackage(
+                "io.raftkv.bootstrap.core..",
+                APPLICATION,
+                DOMAIN,
+                "java..",
+                "dagger..",
+                "jakarta.inject..",
+                "org.jspecify.."))
+        .check(CLASSES);
+  }
+
+  @Test
+  void oneClassCreatesEachPartOfANode() {
+    for (String part :
+        List.of(
+            "shard.host.ReplicaHost", "access.UserAuth", "node.NodeTasks", "cluster.WriteGate")) {
+      List<String> creators =
+          CLASSES.get("io.raftkv.application." + part).getConstructorCallsToSelf().stream()
+              .map(call -> call.getOriginOwner().getPackageName())
+              .filter(name -> !name.startsWith("io.raftkv.testkit"))
+              .toList();
+      assertEquals(List.of("io.raftkv.bootstrap.core"), creators, part);
+    }
+  }
+
+  /** Everybody else gets {@code ClusterState}, or the part of the group that it needs. */
+  @Test
+  void onlyTheShardsOpenTheFirstGroup() {
+    List<String> callers =
+        CLASSES.stream()
+            .flatMap(type -> type.getAccessesFromSelf().stream())
+            .filter(
+                access ->
+                    access
+                        .getTarget()
+                        .getFullName()
+                        .matches(".*\\.(LocalReplicas|ReplicaHost)\\.first\\(\\)"))
+            .map(access -> access.getOriginOwner().getName())
+            .toList();
+    assertTrue(!callers.isEmpty() && callers.size() < 20, callers::toString);
+    assertEquals(
+        List.of(),
+        callers.stream().filter(name -> !name.startsWith("io.raftkv.application.shard.")).toList());
+  }
+
   @Test
   void packagesHaveNoCycles() {
     slices().matching("io.raftkv.(**)").should().beFreeOfCycles().check(CLASSES);
@@ -360,7 +414,6 @@ final class WallsTest {
             "io.raftkv.adapters.storage.member.MemberSnapshots",
             "io.raftkv.adapters.keys.ServiceCall",
             "io.raftkv.adapters.backup.PartSender",
-            "io.raftkv.bootstrap.wiring.StandbyModule",
             "io.raftkv.adapters.http.routes.admin.StandbyRoutes",
             "io.raftkv.adapters.grpc.server.ServerSockets",
             "io.raftkv.adapters.raft.group.RaftThreads",
@@ -368,7 +421,7 @@ final class WallsTest {
             "io.raftkv.adapters.raft.link.PeerThreads",
             "io.raftkv.bootstrap.ServiceStatus", // ends with the conversion
             "io.raftkv.bootstrap.node.TaskThreads",
-            "io.raftkv.bootstrap.node.GroupFactory",
+            "io.raftkv.bootstrap.wiring.MachineModule",
             "io.raftkv.bootstrap.time.SystemScheduler", // end when idle
             "io.raftkv.client.ClientThreads",
             "io.raftkv.client.spring.ImportRefresher", // ends with the application

@@ -20,6 +20,7 @@ import io.raftkv.application.api.admin.StoredValues;
 import io.raftkv.application.budget.ByteBudget;
 import io.raftkv.application.budget.ResponseBudget;
 import io.raftkv.application.budget.ResponseLimits;
+import io.raftkv.application.clock.StoreTime;
 import io.raftkv.application.log.LogSnapshots;
 import io.raftkv.application.port.auth.RateLimiter;
 import io.raftkv.application.port.log.ReadBarrier;
@@ -47,13 +48,11 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
@@ -74,6 +73,8 @@ public final class ServedStore implements AutoCloseable {
   }
 
   public final AtomicLong millis = new AtomicLong(1_700_000_000_000L);
+  public volatile boolean knowsTime = true;
+  private volatile List<Long> otherMeanings = List.of();
   public final ScriptedLog log;
   public final ScriptedCluster cluster = new ScriptedCluster();
   public final ScriptedShards shards = new ScriptedShards();
@@ -173,18 +174,9 @@ public final class ServedStore implements AutoCloseable {
   }
 
   public ServedStore(Setup setup) throws IOException {
-    InstantSource clock = () -> Instant.ofEpochMilli(millis.get());
-    AtomicReference<ScriptedLog> made = new AtomicReference<>();
-    live =
-        new TestStore(
-            state -> {
-              ScriptedLog scripted = new ScriptedLog(state);
-              made.set(scripted);
-              return scripted;
-            },
-            new Retention(50, 1 << 24),
-            clock);
-    log = Objects.requireNonNull(made.get());
+    InstantSource clock = new ScriptedTime();
+    live = new TestStore(ScriptedLog::new, new Retention(50, 1 << 24), clock);
+    log = (ScriptedLog) live.log();
     ReplicatedStore store = live.store();
     useCases = live.access(setup.locked);
     expiry = new TtlSweeper(live.machine(), live.groupCommit(), clock, () -> true);
@@ -339,7 +331,24 @@ public final class ServedStore implements AutoCloseable {
 
   /** Sets the other times that the store takes each time to mean, too. */
   public void alsoMeans(List<Long> millis) {
-    live.store().interpretTimes(_ -> millis);
+    otherMeanings = millis;
+  }
+
+  private final class ScriptedTime implements StoreTime {
+    @Override
+    public Instant instant() {
+      return Instant.ofEpochMilli(millis.get());
+    }
+
+    @Override
+    public boolean settle() {
+      return knowsTime;
+    }
+
+    @Override
+    public List<Long> otherMeanings(long atMillis) {
+      return otherMeanings;
+    }
   }
 
   @Override

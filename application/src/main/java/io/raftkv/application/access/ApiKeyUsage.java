@@ -18,6 +18,8 @@ import java.util.function.Supplier;
  * its records since the last report are lost.
  *
  * <p>Thread-safe.
+ *
+ * <p>Internal: any release may change its members.
  */
 public final class ApiKeyUsage {
   /** The precision of the recorded times. */

@@ -1,7 +1,7 @@
 package io.raftkv.application.access;
 
 import io.raftkv.application.api.auth.Credentials;
-import io.raftkv.application.clock.StoreClock;
+import io.raftkv.application.clock.StoreTime;
 import io.raftkv.application.port.auth.Tokens;
 import io.raftkv.application.problem.DenialMessages;
 import io.raftkv.domain.access.Actor;
@@ -109,7 +109,7 @@ final class Authenticator {
    * invalid, because it would be valid for too long.
    */
   private boolean isValidNow(Tokens.Claims claims, boolean isRenewedByUse) {
-    long now = StoreClock.latestMillis(clock, claims.issuedMillis());
+    long now = StoreTime.of(clock).latestMillis(claims.issuedMillis());
     return (isRenewedByUse ? renewals.expiresMillis(claims) : claims.expiresMillis()) > now
         && claims.issuedMillis() <= now + RevokedToken.KEPT_BEYOND_MILLIS;
   }
@@ -152,7 +152,7 @@ final class Authenticator {
 
   private @Nullable Identified external(String token, AuthState now) {
     Tokens.ExternalClaims claims = tokens.verifyExternal(token);
-    if (claims == null || claims.expiresMillis() <= StoreClock.latestMillis(clock, 0)) {
+    if (claims == null || claims.expiresMillis() <= StoreTime.of(clock).latestMillis(0)) {
       return null;
     }
     User user = now.user(claims.userName());

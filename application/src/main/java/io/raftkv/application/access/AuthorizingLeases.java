@@ -23,25 +23,12 @@ import org.jspecify.annotations.Nullable;
  * The leases as one caller may see them. Granting, renewing and revoking need the right to write;
  * the state machine also checks the keys of a revoked lease. Reads are authorized again afterwards,
  * as in an {@link AuthorizingStore}.
+ *
+ * @param leases the leases with all keys
+ * @param visible the keys to show, if the caller may see them
  */
-final class AuthorizingLeases implements Leases {
-  private final Leases leases;
-  private final Caller caller;
-  private final UserAuth access;
-  private final KeyRanges visible;
-
-  /**
-   * Creates the view of a caller.
-   *
-   * @param leases the leases with all keys
-   * @param visible the keys to show, if the caller may see them
-   */
-  AuthorizingLeases(Leases leases, Caller caller, UserAuth access, KeyRanges visible) {
-    this.leases = leases;
-    this.caller = caller;
-    this.access = access;
-    this.visible = visible;
-  }
+record AuthorizingLeases(Leases leases, Caller caller, UserAuth access, KeyRanges visible)
+    implements Leases {
 
   @Override
   public Leases within(KeyRanges narrower) {

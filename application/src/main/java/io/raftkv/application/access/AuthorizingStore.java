@@ -45,18 +45,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A linearizable read waits for everything that was acknowledged before it. So it obeys every
  * revocation that was acknowledged before it, at any node.
  */
-final class AuthorizingStore implements KeyValueStore {
+record AuthorizingStore(KeyValueStore store, Caller caller, UserAuth access)
+    implements KeyValueStore {
   private static final String NO_LONGER_VISIBLE = "you may no longer read all of its keys";
-
-  private final KeyValueStore store;
-  private final Caller caller;
-  private final UserAuth access;
-
-  AuthorizingStore(KeyValueStore store, Caller caller, UserAuth access) {
-    this.store = store;
-    this.caller = caller;
-    this.access = access;
-  }
 
   @Override
   public <R> CompletableFuture<R> execute(KvRequest<R> request) {

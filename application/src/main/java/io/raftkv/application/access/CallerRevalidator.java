@@ -2,7 +2,7 @@ package io.raftkv.application.access;
 
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.Origin;
-import io.raftkv.application.clock.StoreClock;
+import io.raftkv.application.clock.StoreTime;
 import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.Principal;
@@ -50,7 +50,7 @@ public final class CallerRevalidator {
   boolean hasExpired(Caller caller) {
     return caller instanceof Caller.Known known
         && known.expiresMillis() != Long.MAX_VALUE
-        && known.expiresMillis() <= StoreClock.latestMillis(clock, Long.MAX_VALUE);
+        && known.expiresMillis() <= StoreTime.of(clock).latestMillis(Long.MAX_VALUE);
   }
 
   /** Authenticates the caller again. */

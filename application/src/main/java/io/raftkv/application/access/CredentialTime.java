@@ -1,6 +1,6 @@
 package io.raftkv.application.access;
 
-import io.raftkv.application.clock.StoreClock;
+import io.raftkv.application.clock.StoreTime;
 import io.raftkv.domain.access.Actor;
 import io.raftkv.domain.access.ApiKey;
 import io.raftkv.domain.access.AuthState;
@@ -14,6 +14,6 @@ final class CredentialTime {
   /** Returns the time for {@link AuthState#resolve}, which checks the expiry of an API key. */
   static long of(Actor actor, AuthState state, InstantSource clock) {
     ApiKey key = actor.credential() instanceof Credential.Key(var id) ? state.key(id) : null;
-    return key == null ? clock.millis() : StoreClock.latestMillis(clock, key.createdMillis());
+    return key == null ? clock.millis() : StoreTime.of(clock).latestMillis(key.createdMillis());
   }
 }

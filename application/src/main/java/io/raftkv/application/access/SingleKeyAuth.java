@@ -8,10 +8,17 @@ import io.raftkv.application.api.auth.Credentials;
 import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.api.lock.Locks;
 import io.raftkv.application.api.watch.Watches;
+import io.raftkv.application.fairness.ClientId;
+import io.raftkv.application.lock.KeyLocks;
+import io.raftkv.application.port.Scheduler;
+import io.raftkv.application.port.auth.AuditLog;
+import io.raftkv.application.watch.PermittedWatches;
+import io.raftkv.application.watch.WatchPermit;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Decision;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.function.UnaryOperator;
 
 /**
  * Access control for a server that is private to the program that started it. The holder of one API
@@ -19,20 +26,26 @@ import java.security.MessageDigest;
  */
 public final class SingleKeyAuth implements AccessControl {
   private final byte[] key;
-  private final AccessControl open;
+  private final StoreProvider stores;
+  private final Watches watches;
+  private final Scheduler scheduler;
+  private final Auditor audit;
 
   /**
-   * Creates access control with this key.
-   *
-   * @param open the access that the holder of the key gets
+   * Creates access control with this key. The audit log records changes of the cluster and copies
+   * of the state.
    */
-  public SingleKeyAuth(Credentials.ApiKey key, NoAuth open) {
-    this.key = bytes(key);
-    this.open = open;
-  }
-
-  private static byte[] bytes(Credentials.ApiKey key) {
-    return key.text().getBytes(StandardCharsets.UTF_8);
+  public SingleKeyAuth(
+      Credentials.ApiKey key,
+      StoreProvider stores,
+      Watches watches,
+      AuditLog audit,
+      Scheduler scheduler) {
+    this.key = key.text().getBytes(StandardCharsets.UTF_8);
+    this.scheduler = scheduler;
+    this.stores = stores;
+    this.watches = watches;
+    this.audit = new Auditor(audit);
   }
 
   @Override
@@ -48,8 +61,8 @@ public final class SingleKeyAuth implements AccessControl {
   @Override
   public AuthReply authenticate(Credentials credentials, Origin origin) {
     return credentials instanceof Credentials.ApiKey given
-            && MessageDigest.isEqual(key, bytes(given))
-        ? open.authenticate(credentials, origin)
+            && MessageDigest.isEqual(key, given.text().getBytes(StandardCharsets.UTF_8))
+        ? new AuthReply.Admitted(new Caller.Unchecked(origin))
         : new AuthReply.Rejected("only the program that started this server may use it");
   }
 
@@ -60,26 +73,36 @@ public final class SingleKeyAuth implements AccessControl {
 
   @Override
   public AuthReply confirm(Caller caller, Action action) {
-    return open.confirm(caller, action);
+    return new AuthReply.Admitted(caller);
   }
 
   @Override
   public Decision permit(Caller caller, Action action, String object) {
-    return open.permit(caller, action, object);
+    if (action.isAudited()) {
+      audit.allowed(caller, Auditor.word(action), object);
+    }
+    return Decision.ALLOWED;
   }
 
   @Override
   public KeyValueStore store(Caller caller) {
-    return open.store(caller);
+    return stores.forCaller(caller);
   }
 
   @Override
   public Watches watches(Caller caller) {
-    return open.watches(caller);
+    return watches instanceof PermittedWatches permitted
+        ? permitted.under(() -> WatchPermit.full(ClientId.of(caller)))
+        : watches;
   }
 
   @Override
   public Locks locks(Caller caller) {
-    return open.locks(caller);
+    return locks(caller, UnaryOperator.identity());
+  }
+
+  @Override
+  public Locks locks(Caller caller, UnaryOperator<KeyValueStore> decorator) {
+    return new KeyLocks(decorator.apply(store(caller)), watches(caller), scheduler);
   }
 }

@@ -3,7 +3,6 @@ package io.raftkv.application.access;
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.domain.shard.ShardMap;
-import java.util.function.Supplier;
 
 /** Provides the key-value store for the requests of a caller. Thread-safe; cheap. */
 @FunctionalInterface
@@ -14,20 +13,5 @@ public interface StoreProvider {
   /** Returns the shard map as this node knows it now. */
   default ShardMap shards() {
     return ShardMap.EMPTY;
-  }
-
-  /** Returns the same stores with a shard map. */
-  default StoreProvider in(Supplier<ShardMap> shardMap) {
-    return new StoreProvider() {
-      @Override
-      public KeyValueStore forCaller(Caller caller) {
-        return StoreProvider.this.forCaller(caller);
-      }
-
-      @Override
-      public ShardMap shards() {
-        return shardMap.get();
-      }
-    };
   }
 }

@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The leader does this at once. A follower does it if the leader has not, since a leader may
  * still run without access control while the nodes are restarted one by one.
+ *
+ * <p>Internal: any release may change its members.
  */
 public final class AdminBootstrap {
   /** The first user's name, and also the password if none is configured. */

@@ -2,6 +2,7 @@ package io.raftkv.application.archive;
 
 import io.raftkv.application.backup.BackupCatalog;
 import io.raftkv.application.backup.BackupName;
+import io.raftkv.application.clock.StoreTime;
 import io.raftkv.application.port.backup.BackupStore;
 import io.raftkv.application.port.changelog.ChangeCodec;
 import io.raftkv.domain.changelog.ChangePosition;
@@ -13,7 +14,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.ToLongFunction;
 
 /**
  * Notes the positions of backups, and decides which backups and changes are kept. Thread-safe;
@@ -21,25 +21,14 @@ import java.util.function.ToLongFunction;
  *
  * @param window for how long each moment stays reachable
  * @param clock the store's time
- * @param horizon returns the latest time that is certainly so long ago; negative if none is
  */
 public record ArchiveCatalog(
-    BackupStore backupStore,
-    ChangeCodec codec,
-    Duration window,
-    InstantSource clock,
-    ToLongFunction<Duration> horizon)
+    BackupStore backupStore, ChangeCodec codec, Duration window, InstantSource clock)
     implements BackupCatalog {
   /**
    * One backup stays for each such part of the window, so that the window's beginning can move on.
    */
   private static final int WINDOW_PARTS = 7;
-
-  /** Creates the catalog of a store whose clock is right. */
-  public ArchiveCatalog(
-      BackupStore backupStore, ChangeCodec codec, Duration window, InstantSource clock) {
-    this(backupStore, codec, window, clock, age -> clock.millis() - age.toMillis());
-  }
 
   Archive archive(long storeId) {
     return Archive.of(backupStore, codec, storeId);
@@ -79,7 +68,7 @@ public record ArchiveCatalog(
   }
 
   private long windowStart() {
-    return horizon.applyAsLong(window);
+    return StoreTime.of(clock).horizon(window);
   }
 
   /**

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>While the time is in doubt, data end by its earliest value ({@link #expiry}, {@link
  * #horizon}), and credentials by its latest ({@link #latestMillis}).
  */
-public final class StoreClock implements InstantSource {
+public final class StoreClock implements StoreTime {
   /** The largest difference between two clocks that is no jump. */
   public static final Duration TOLERANCE = Duration.ofSeconds(2);
 
@@ -307,7 +307,7 @@ public final class StoreClock implements InstantSource {
             from));
   }
 
-  /** Settles the time if that is possible now, and returns whether it is settled. */
+  @Override
   public boolean settle() {
     if (!isSettled) {
       adjust();
@@ -315,10 +315,8 @@ public final class StoreClock implements InstantSource {
     return isSettled;
   }
 
-  /**
-   * Returns whether the deadlines in this node's requests are in the store's time. Just after a
-   * start with a wrong clock, a request may still have one by that clock.
-   */
+  /** Returns false just after a start with a wrong clock: a request may still go by that one. */
+  @Override
   public boolean givesDeadlines() {
     return settle() && elapsedMicros() >= steadyFromMicros;
   }
@@ -416,6 +414,7 @@ public final class StoreClock implements InstantSource {
    * Notes the time of a shard's log, which is read only after the time was settled. If the clocks
    * disagreed then, it may prove that the earlier one was wrong. Does not block.
    */
+  @Override
   public void noteLog(long millis) {
     if (trustsWall || millis <= millis() + CommandBatch.CLOCKS_APART_MILLIS) {
       return;
@@ -532,6 +531,7 @@ public final class StoreClock implements InstantSource {
    * Returns the time by which keys expire. A member needs a recent reading of another one for that,
    * since its own monotonic clock may have jumped.
    */
+  @Override
   public synchronized Expiry expiry() {
     if (trustsWall) {
       return new Expiry(millis());
@@ -548,6 +548,7 @@ public final class StoreClock implements InstantSource {
    * is none. A jump adds its size to the age for as long. At a start, the clocks and the log may
    * all be wrong, so the clocks get some minutes to be corrected.
    */
+  @Override
   public synchronized long horizon(Duration age) {
     long before = elapsedMicros() - micros(age);
     long earliest = expiry().millis();
@@ -560,6 +561,7 @@ public final class StoreClock implements InstantSource {
    * Returns the time by which a credential ends: the latest that may be true. A credential that was
    * issued during the present doubt ages by elapsed time, so that users can still log in.
    */
+  @Override
   public long latestMillis(long issuedMillis) {
     Bounds known = bounds;
     if (known.doubtSinceMicros() == Bounds.NEVER) {
@@ -572,12 +574,7 @@ public final class StoreClock implements InstantSource {
     return millis() + Math.max(known.ahead(), isNew ? 0 : known.wallsAhead()) / 1_000;
   }
 
-  /** Works as {@link #latestMillis(long)} for the store's time; any other clock is trusted. */
-  public static long latestMillis(InstantSource clock, long issuedMillis) {
-    return clock instanceof StoreClock store ? store.latestMillis(issuedMillis) : clock.millis();
-  }
-
-  /** Returns whether the node may issue credentials: no other member may be right to end them. */
+  @Override
   public boolean givesCredentials() {
     return settle() && bounds.ahead() <= micros(PRECISION);
   }
@@ -586,6 +583,7 @@ public final class StoreClock implements InstantSource {
    * Returns the other times of the store that a user may mean by this one. There are some if the
    * store's time and the wall clocks have disagreed since this node's start.
    */
+  @Override
   public synchronized List<Long> otherMeanings(long millis) {
     Jumps.Jump open = doubt == null ? null : jumpTo(doubt, elapsedMicros());
     return jumps.otherMeanings(millis, settledMillis, open);

@@ -5,7 +5,6 @@ import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.domain.state.StateMachine;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
 
 /**
  * Frees what large deletions have left in a group's state, even if no entry follows. Thread-safe.
@@ -15,11 +14,11 @@ final class CleanupTask {
   private static final Duration PAUSE = Duration.ofMillis(8);
 
   private final StateMachine machine;
-  private final Supplier<ReplicatedState> state;
+  private final ReplicatedState state;
   private final Scheduler scheduler;
   private final AtomicBoolean isRunning = new AtomicBoolean();
 
-  CleanupTask(StateMachine machine, Supplier<ReplicatedState> state, Scheduler scheduler) {
+  CleanupTask(StateMachine machine, ReplicatedState state, Scheduler scheduler) {
     this.machine = machine;
     this.state = state;
     this.scheduler = scheduler;
@@ -35,13 +34,11 @@ final class CleanupTask {
   private void run() {
     try {
       var _ =
-          state
-              .get()
-              .betweenEntries(
-                  () -> {
-                    machine.cleanUp();
-                    return true;
-                  });
+          state.betweenEntries(
+              () -> {
+                machine.cleanUp();
+                return true;
+              });
     } finally {
       isRunning.set(false);
     }

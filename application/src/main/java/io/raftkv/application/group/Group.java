@@ -7,14 +7,13 @@ import io.raftkv.application.api.admin.SnapshotReply;
 import io.raftkv.application.api.admin.Snapshots;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.clock.StoreClock;
+import io.raftkv.application.clock.StoreTime;
 import io.raftkv.application.lease.LeaseExpirer;
 import io.raftkv.application.log.GroupCommit;
 import io.raftkv.application.log.LogSnapshots;
 import io.raftkv.application.log.ReadGate;
 import io.raftkv.application.log.RecentBarrier;
 import io.raftkv.application.port.Environment;
-import io.raftkv.application.port.GrowthObserver;
-import io.raftkv.application.port.PointReadCache;
 import io.raftkv.application.port.log.LeaderTerm;
 import io.raftkv.application.port.log.LeaseRenewer;
 import io.raftkv.application.port.log.LogStart;
@@ -23,17 +22,16 @@ import io.raftkv.application.port.log.Replication;
 import io.raftkv.application.port.log.ValueLog;
 import io.raftkv.application.store.HistoryCompactor;
 import io.raftkv.application.store.ReplicatedStore;
+import io.raftkv.application.store.StoreOptions;
 import io.raftkv.application.store.TtlSweeper;
 import io.raftkv.application.watch.ChangePublisher;
 import io.raftkv.application.watch.WatchHub;
-import io.raftkv.application.watch.WatchObserver;
 import io.raftkv.application.watch.WatchReads;
 import io.raftkv.domain.changelog.ChangeCursor;
 import io.raftkv.domain.changelog.GroupChanges;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.dedup.RequestLimits;
-import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.history.DamagedHistoryException;
 import io.raftkv.domain.history.PastKeys;
 import io.raftkv.domain.mvcc.Retention;
@@ -41,15 +39,12 @@ import io.raftkv.domain.snapshot.StateImage;
 import io.raftkv.domain.state.GroupChangeLog;
 import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,98 +64,79 @@ public final class Group {
   private final RecentBarrier recentBarrier;
   private final ReplicatedStore store;
   private final LeaseExpirer leaseExpirer;
-  private final LeaseRenewer leaseRenewer;
   private final TtlSweeper ttlSweeper;
   private final HistoryCompactor historyCompactor;
   private final Snapshots snapshots;
   private final WatchHub watches;
   private final ValueEraser eraser;
-  private volatile boolean isStarted;
-  private volatile @Nullable StoreClock storeClock; // null if the environment's clock is trusted
-  private volatile boolean isShard;
   private final CleanupTask cleanup;
-  private volatile ReplicatedState state;
+  private final ReplicatedState state;
+  private final StoreTime time;
+  private final boolean isShard;
+  private volatile boolean isStarted;
   private volatile HistoryReach historyReach = HistoryReach.UNKNOWN;
 
-  /** Creates a group whose watches share their reads with no other group. */
+  /** Creates a group that knows no other group, and no other site. */
   public Group(
       GroupOptions options,
-      Function<Supplier<AppliedState>, Replication> replication,
-      PointReadCache cache,
+      GroupPorts ports,
       Environment environment,
-      ScheduledExecutorService watching,
-      WatchObserver observer) {
+      ScheduledExecutorService watching) {
     this(
         options,
-        replication,
-        cache,
+        ports,
         environment,
         watching,
         new WatchReads(environment.scheduler().disk()),
-        observer);
+        () -> false);
   }
 
   /**
    * Creates a group. Nothing is read from disk before {@link #start}.
    *
-   * @param replication creates the replication of the state that is given to it
-   * @param cache the cache in front of the state
    * @param environment this node's own time and random numbers
    * @param watching an executor with one thread, for watches only; not shut down by the group
+   * @param isHeld whether the other site may be the primary
    */
   public Group(
       GroupOptions options,
-      Function<Supplier<AppliedState>, Replication> replication,
-      PointReadCache cache,
+      GroupPorts ports,
       Environment environment,
       ScheduledExecutorService watching,
       WatchReads reads,
-      WatchObserver observer) {
+      BooleanSupplier isHeld) {
     this.environment = environment;
-    ValueLog values = options.values();
+    time = StoreTime.of(environment.clock());
+    isShard = options.isShard();
     LongSupplier nanoTime = environment.scheduler()::nanoTime;
-    ChangePublisher publisher = new ChangePublisher(cache);
-    stateMachine =
-        new StateMachine(options.retention(), RequestLimits.STANDARD, options.values(), publisher);
-    state = ReplicatedState.of(stateMachine);
-    this.replication = replication.apply(stateMachine::view);
-    commit =
-        new GroupCommit(this.replication.log(), options.commit(), environment.clock(), nanoTime);
-    readGate = new ReadGate(this.replication.barrier(), this::readUnapplied);
+    ChangePublisher publisher = new ChangePublisher(ports.cache());
+    ValueLog values = ports.values();
+    stateMachine = new StateMachine(options.retention(), RequestLimits.STANDARD, values, publisher);
+    state = ReplicatedState.of(stateMachine, ports.growth());
+    replication = ports.replication().apply(state);
+    commit = new GroupCommit(replication.log(), options.commit(), environment.clock(), nanoTime);
+    readGate = new ReadGate(replication.barrier(), this::readUnapplied);
     recentBarrier = new RecentBarrier(readGate, nanoTime);
+    ttlSweeper = new TtlSweeper(stateMachine, commit, replication.clock(), this::expiresKeys);
     leaseExpirer =
-        new LeaseExpirer(stateMachine, this.replication.leaderTerm(), commit::submit, nanoTime);
-    publisher.onLeases(leaseExpirer);
-    leaseRenewer = this.replication.leaseRenewer(leaseExpirer);
-    store =
-        new ReplicatedStore(
-            commit,
-            readGate,
+        new LeaseExpirer(
             stateMachine,
-            cache,
-            environment,
-            options.quotaBytes(),
-            leaseRenewer,
-            options.values());
-    store.limitHeap(options.heapQuotaBytes());
-    BooleanSupplier leads =
-        () ->
-            !stateMachine.role().refusesWrites()
-                && this.replication.cluster().leads()
-                && knowsTime();
-    ttlSweeper = new TtlSweeper(stateMachine, commit, this.replication.clock(), leads);
+            replication.leaderTerm(),
+            commit::submit,
+            nanoTime,
+            options.leaseCheckpointInterval(),
+            options.followsClock() ? new LeaseExpirer.TestClock(time, ttlSweeper::propose) : null);
+    publisher.onLeases(leaseExpirer);
+    store = createStore(options, ports, isHeld);
     historyCompactor =
         new HistoryCompactor(
-            stateMachine,
-            commit,
-            this.replication.clock(),
-            () -> this.replication.cluster().leads());
-    snapshots = new LogSnapshots(this.replication.log(), this.replication.barrier());
+            stateMachine, commit, replication.clock(), () -> replication.cluster().leads());
+    snapshots = new LogSnapshots(replication.log(), replication.barrier());
     watches =
         new WatchHub(
-            stateMachine, readGate, store::isReadable, watching, reads, observer, nanoTime);
+            stateMachine, readGate, store::isReadable, watching, reads, ports.watches(), nanoTime);
     PackingTask packing = new PackingTask(stateMachine, environment.scheduler());
-    cleanup = new CleanupTask(stateMachine, () -> state, environment.scheduler());
+    cleanup = new CleanupTask(stateMachine, state, environment.scheduler());
     publisher.onPublished(
         () -> {
           noteTime();
@@ -169,8 +145,27 @@ public final class Group {
           cleanup.startIfDue();
         });
     values.repairFrom(
-        this.replication.valueReplicas(stateMachine), stateMachine, this::replaceSnapshots);
+        replication.valueReplicas(stateMachine), stateMachine, this::replaceSnapshots);
     eraser = new ValueEraser(this, values);
+  }
+
+  private ReplicatedStore createStore(
+      GroupOptions options, GroupPorts ports, BooleanSupplier isHeld) {
+    LeaseRenewer leader = replication.leaseRenewer(leaseExpirer);
+    StoreOptions rules =
+        new StoreOptions(
+            options.quotaBytes(),
+            options.heapQuotaBytes(),
+            options.responseKeys(),
+            ports.values(),
+            isHeld,
+            options.followsClock() ? new ClockJumps(time, leader) : null);
+    return new ReplicatedStore(
+        commit, readGate, stateMachine, ports.cache(), environment, leader, rules);
+  }
+
+  private boolean expiresKeys() {
+    return !stateMachine.role().refusesWrites() && replication.cluster().leads() && time.settle();
   }
 
   /** Returns false until the start has loaded the snapshot and found the log. */
@@ -210,73 +205,18 @@ public final class Group {
                     : CompletableFuture.completedFuture(false));
   }
 
-  /**
-   * Names the clock of the environment, so that the group deletes nothing by a time in doubt. Call
-   * this before {@link #start}.
-   *
-   * @param isFirst whether this is the group whose log the clock must not fall behind
-   */
-  public void useClock(StoreClock clock, boolean isFirst) {
-    isShard = !isFirst;
-    storeClock = clock;
-    ttlSweeper.use(clock::expiry);
-    historyCompactor.useHorizon(clock::horizon);
-    store.interpretTimes(clock::otherMeanings);
-    store.checkTime(clock::settle);
-    if (isFirst) {
-      clock.startAfter(this::logMillis);
-    }
-  }
-
-  /**
-   * Lets keys and leases end at once when a test's clock jumps. Call this before {@link #start}.
-   */
-  public void follow(InstantSource clock) {
-    leaseExpirer.follow(clock, ttlSweeper::propose);
-    store.beforeRequests(new ClockJumps(clock, leaseRenewer));
-  }
-
   private void noteTime() {
-    StoreClock clock = storeClock;
-    if (clock != null && isShard) {
-      clock.noteLog(stateMachine.view().clockMillis());
+    if (isShard) {
+      time.noteLog(stateMachine.view().clockMillis());
     }
-  }
-
-  /** Works as {@link StoreClock#settle}. */
-  public boolean knowsTime() {
-    StoreClock clock = storeClock;
-    return clock == null || clock.settle();
-  }
-
-  /** Returns the store's time; that of the log while the clock of a new process may be ahead. */
-  public long reachedMillis() {
-    return knowsTime() ? replication.clock().millis() : stateMachine.view().clockMillis();
-  }
-
-  /** Works as {@link StoreClock#givesDeadlines}. */
-  public boolean givesDeadlines() {
-    StoreClock clock = storeClock;
-    return clock == null || clock.givesDeadlines();
-  }
-
-  /** Works as {@link StoreClock#givesCredentials}. */
-  public boolean givesCredentials() {
-    StoreClock clock = storeClock;
-    return clock == null || clock.givesCredentials();
   }
 
   /** Returns the replicated time, once the state has all that was committed before the start. */
-  private long logMillis() {
+  public long logMillis() {
     return isStarted
             && (readGate.hasCaughtUp() || replication.leaderTerm().current() != LeaderTerm.NONE)
         ? stateMachine.view().clockMillis()
         : StoreClock.UNKNOWN;
-  }
-
-  /** Sets the observer of the state's growth. Call this before {@link #start}. */
-  public void observe(GrowthObserver growth) {
-    state = ReplicatedState.of(stateMachine, growth);
   }
 
   /**
@@ -291,11 +231,18 @@ public final class Group {
       isStarted = true;
       noteTime(); // that of the snapshot
       var _ = readGate.whenCaughtUp(); // completes at once if there are no peers
-      if (readGate.hasCaughtUp() && knowsTime()) {
+      if (readGate.hasCaughtUp() && time.settle()) {
         removeExpiredKeys();
       }
     }
     return start;
+  }
+
+  /** Begins to serve requests and watches. Call this once the log has been read. */
+  public void open() {
+    isStarted = true;
+    store.open();
+    watches.start();
   }
 
   private void removeExpiredKeys() {

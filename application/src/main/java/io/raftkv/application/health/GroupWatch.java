@@ -42,7 +42,7 @@ final class GroupWatch {
   }
 
   Result check(long nanoTime) {
-    Map<Long, Group> groups = new TreeMap<>(Map.of(0L, host.first()));
+    Map<Long, Group> groups = new TreeMap<>(Map.of(0L, host.all().getFirst()));
     List<Long> closed = new ArrayList<>();
     List<Long> withoutGroup = host.unopened();
     for (Shard shard : host.map().live()) {

@@ -40,6 +40,7 @@ public final class HealthMonitor {
    * @param writes the number of writes to the log's disk that have ended
    */
   public HealthMonitor(
+      Replication first,
       ReplicaHost shards,
       Duration electionTimeout,
       BooleanSupplier isWriting,
@@ -47,7 +48,7 @@ public final class HealthMonitor {
       DiskProbe dataDisk) {
     this.dataDisk = dataDisk;
     this.groups = new GroupWatch(shards);
-    this.replication = shards.first().replication();
+    this.replication = first;
     this.shards = shards;
     this.evaluator = new HealthEvaluator(electionTimeout);
     this.isWriting = isWriting;

@@ -3,11 +3,11 @@ package io.raftkv.application.health;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Leadership;
 import io.raftkv.application.api.admin.NodeStatus;
+import io.raftkv.application.cluster.ClusterState;
+import io.raftkv.application.cluster.WriteHold;
 import io.raftkv.application.log.ReadGate;
 import io.raftkv.application.port.log.Replication;
 import io.raftkv.application.shard.host.ReplicaHost;
-import io.raftkv.application.store.WriteHold;
-import io.raftkv.domain.state.StateMachine;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +24,7 @@ public final class Readiness {
 
   private final ReplicaHost shards;
   private final Replication replication;
-  private final StateMachine stateMachine;
+  private final ClusterState cluster;
   private final ReadGate readGate;
   private final ReadWarmup reads;
   private final HealthMonitor health;
@@ -44,11 +44,15 @@ public final class Readiness {
    * @param requiresCredentials whether the node is of no use until its first user exists
    */
   public Readiness(
-      ReplicaHost shards, ReadWarmup reads, HealthMonitor health, boolean requiresCredentials) {
+      Replication first,
+      ReplicaHost shards,
+      ReadWarmup reads,
+      HealthMonitor health,
+      boolean requiresCredentials) {
     this.shards = shards;
-    this.replication = shards.first().replication();
-    this.stateMachine = shards.first().stateMachine();
-    this.readGate = shards.first().readGate();
+    this.replication = first;
+    this.cluster = shards.cluster();
+    this.readGate = cluster.readGate();
     this.reads = reads;
     this.health = health;
     this.requiresCredentials = requiresCredentials;
@@ -90,7 +94,7 @@ public final class Readiness {
       case DRAINING -> because("draining", "the node is stopping; use another one");
       case SERVING -> {
         Refusal unavailable = replication.log().unavailableReason();
-        if (unavailable == null && stateMachine.view().restored()) {
+        if (unavailable == null && cluster.view().restored()) {
           yield because("recovering", "the store is starting from a backup; wait");
         }
         HealthStatus well = health.status();
@@ -136,11 +140,11 @@ public final class Readiness {
     if (readGate.hasCaughtUp() && awaitsFirstUser()) {
       return firstUserMissing();
     }
-    WriteHold hold = shards.first().store().hold();
+    WriteHold hold = cluster.hold();
     if (byHealth == null && readGate.hasCaughtUp() && hold != null && hold.isStarting()) {
       return because("recovering", hold.why());
     }
-    if (byHealth == null && readGate.hasCaughtUp() && !shards.first().givesDeadlines()) {
+    if (byHealth == null && readGate.hasCaughtUp() && !cluster.time().givesDeadlines()) {
       return because("recovering", "the node is learning the store's time; wait");
     }
     if (byHealth == null && replication.isRegainingVote()) {
@@ -169,7 +173,7 @@ public final class Readiness {
 
   /** Returns whether the first user is missing, so that all credentials are refused. */
   private boolean awaitsFirstUser() {
-    return requiresCredentials && !stateMachine.authState().hasAdmin();
+    return requiresCredentials && !cluster.auth().hasAdmin();
   }
 
   private static NodeStatus.NotReady reason(Refusal unavailable) {

@@ -70,23 +70,31 @@ public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
   private final StateMachine machine;
   private final LeaderTerm leader;
   private final Function<Command, CompletableFuture<WriteReply>> log;
-
+  private final long checkpointIntervalNanos;
+  private final LongSupplier nanoTime;
+  private final long countedNanosMax;
+  private final @Nullable TestClock testClock;
   private final LongAdder expired = new LongAdder();
 
   // Guarded by this.
   private final Map<Long, Timer> timers = new HashMap<>();
   private final TreeSet<Timer> byTime = new TreeSet<>(BY_TIME);
   private LeaseCheckpointer checkpointer;
-  private long checkpointIntervalNanos; // 0 if this node writes no checkpoints
-  private LongSupplier nanoTime;
-  private long countedNanosMax = COUNTED_NANOS_MAX;
   private long term = LeaderTerm.NONE;
   private long countedNanos; // the time of the leases' clock at the last tick
   private long tickNanos; // the time of the system at the last tick
   private boolean confirming;
   private boolean ending; // whether a proposal is under way
   private CompletableFuture<Boolean> lastEnding = CompletableFuture.completedFuture(false);
-  private volatile @Nullable Supplier<CompletableFuture<?>> expireKeys; // only with a test's clock
+
+  /**
+   * A test's clock, whose jumps forward count in full. That gives up the protection against
+   * suspended and isolated leaders.
+   *
+   * @param expireKeys removes the keys that are due. Each request waits for that, and for the ends
+   *     of all overdue leases
+   */
+  public record TestClock(InstantSource clock, Supplier<CompletableFuture<?>> expireKeys) {}
 
   /**
    * The end of a lease. A renewal leaves {@code checkNanos} as it is. The timer moves within the
@@ -114,56 +122,45 @@ public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
    * Creates an expirer, which must be notified of the changes of the leases.
    *
    * @param log proposes a command, and returns its outcome
+   * @param checkpointInterval the time without a renewal after which the remaining time of a lease
+   *     is logged; zero for never
+   * @param testClock the clock that measures the leases instead of {@code nanoTime}; null for none
    */
   public LeaseExpirer(
       StateMachine machine,
       LeaderTerm leader,
       Function<Command, CompletableFuture<WriteReply>> log,
-      LongSupplier nanoTime) {
+      LongSupplier nanoTime,
+      Duration checkpointInterval,
+      @Nullable TestClock testClock) {
     this.machine = machine;
     this.leader = leader;
     this.log = log;
-    this.nanoTime = nanoTime;
-    this.tickNanos = nanoTime.getAsLong();
+    this.checkpointIntervalNanos = TimeUnit.NANOSECONDS.convert(checkpointInterval);
+    this.testClock = testClock;
+    this.nanoTime = testClock == null ? nanoTime : jumpsForward(testClock.clock());
+    this.countedNanosMax = testClock == null ? COUNTED_NANOS_MAX : Long.MAX_VALUE;
+    this.tickNanos = this.nanoTime.getAsLong();
     this.checkpointer = new LeaseCheckpointer(LeaderTerm.NONE, machine, log);
-  }
-
-  /**
-   * Logs the remaining time of a lease whenever nobody has renewed it for the interval; never if
-   * that is zero. Call this before the log starts.
-   */
-  public synchronized void checkpointEvery(Duration interval) {
-    checkpointIntervalNanos = TimeUnit.NANOSECONDS.convert(interval);
   }
 
   private synchronized LeaseCheckpointer checkpointer() {
     return checkpointer;
   }
 
-  /**
-   * Measures leases by a test's clock, whose jumps forward count in full. That gives up the
-   * protection against suspended and isolated leaders. Call this before the first tick.
-   *
-   * @param expireKeys removes the keys that are due. Each request waits for that, and for the ends
-   *     of all overdue leases
-   */
-  public synchronized void follow(InstantSource clock, Supplier<CompletableFuture<?>> expireKeys) {
-    this.expireKeys = expireKeys;
-    nanoTime =
-        new LongSupplier() {
-          private long lastMillis = clock.millis();
-          private long passedMillis;
+  private static LongSupplier jumpsForward(InstantSource clock) {
+    return new LongSupplier() {
+      private long lastMillis = clock.millis();
+      private long passedMillis;
 
-          @Override
-          public long getAsLong() {
-            long now = clock.millis();
-            passedMillis += Math.max(0, now - lastMillis);
-            lastMillis = now;
-            return passedMillis * 1_000_000;
-          }
-        };
-    countedNanosMax = Long.MAX_VALUE;
-    tickNanos = nanoTime.getAsLong();
+      @Override
+      public long getAsLong() {
+        long now = clock.millis();
+        passedMillis += Math.max(0, now - lastMillis);
+        lastMillis = now;
+        return passedMillis * 1_000_000;
+      }
+    };
   }
 
   /** Counts the time since the last tick. Call this at least once in a {@link #PERIOD}. */
@@ -349,10 +346,11 @@ public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
   /** Responds as the leader. */
   @Override
   public CompletableFuture<Response> send(Request request) {
-    Supplier<CompletableFuture<?>> keys = expireKeys;
-    return keys == null
+    return testClock == null
         ? respond(request)
-        : endAllOverdue().thenCompose(_ -> keys.get()).thenCompose(_ -> respond(request));
+        : endAllOverdue()
+            .thenCompose(_ -> testClock.expireKeys().get())
+            .thenCompose(_ -> respond(request));
   }
 
   /** Counts the time up to now, and completes when no further lease can be ended. */

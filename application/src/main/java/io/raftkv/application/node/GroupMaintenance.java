@@ -21,6 +21,7 @@ public final class GroupMaintenance {
   private static final Duration BETWEEN_WARNINGS = Duration.ofHours(1);
 
   private final ReplicaHost host;
+  private final LeaseExpirer leases;
   private final ReadWarmup reads;
   private final Duration retention;
   private final Consumer<HistoryCompactor.Eviction> evictions;
@@ -34,11 +35,13 @@ public final class GroupMaintenance {
    */
   public GroupMaintenance(
       ReplicaHost host,
+      LeaseExpirer leases,
       ReadWarmup reads,
       Duration retention,
       Consumer<HistoryCompactor.Eviction> evictions,
       ServerLog log) {
     this.host = host;
+    this.leases = leases;
     this.reads = reads;
     this.retention = retention;
     this.evictions = evictions;
@@ -51,7 +54,7 @@ public final class GroupMaintenance {
     reads.tick();
     return List.of(
         new PeriodicTask(CATCH_UP, reads::tick), // even if no client reads
-        new PeriodicTask(LeaseExpirer.PERIOD, host.first().leaseExpirer()::tick),
+        new PeriodicTask(LeaseExpirer.PERIOD, leases::tick),
         forEachGroup(EXPIRY, this::sweep),
         new PeriodicTask(HistoryCompactor.PERIOD, TaskThread.DATA_DISK, this::compactAll),
         forEachGroup(OVERDUE, group -> group.commit().abandonOverdue()));

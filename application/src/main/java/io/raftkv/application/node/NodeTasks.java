@@ -19,8 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * look after its files, sockets and JVM.
  *
  * @param siteCheck empty if the node knows no other site
- * @param shards empty if the node has no peers
- * @param erasures empty if the node erases nothing
+ * @param shards empty if the node balances no shards
  */
 public record NodeTasks(
     ReplicaHost host,
@@ -31,7 +30,7 @@ public record NodeTasks(
     StandbyAuth standbyAuth,
     Optional<SiteCheck> siteCheck,
     Optional<ShardMaintenance> shards,
-    Optional<ErasureSchedule> erasures,
+    ErasureSchedule erasures,
     Optional<BackupSchedule> backups,
     Optional<Archiver> archiver) {
   private static final Duration ROLE = Duration.ofMillis(200);
@@ -42,7 +41,7 @@ public record NodeTasks(
    * Blocks.
    */
   public void prepare() {
-    if (host.first().readGate().hasCaughtUp()) {
+    if (host.cluster().readGate().hasCaughtUp()) {
       auth.createFirstAdmin();
       siteCheck.ifPresent(SiteCheck::run);
     }
@@ -58,7 +57,7 @@ public record NodeTasks(
             tasks.add(new PeriodicTask(StandbyFollower.PERIOD, TaskThread.STANDBY, check::run)));
     shards.ifPresent(own -> tasks.addAll(own.tasks(host, runner)));
     // A missing security setting keeps only clients out, so backups and erasures do not ask for it.
-    erasures.ifPresent(own -> tasks.addAll(own.tasks(() -> readiness.notReady() == null, runner)));
+    tasks.addAll(erasures.tasks(() -> readiness.notReady() == null, runner));
     backups.ifPresent(
         own ->
             tasks.add(
@@ -82,7 +81,7 @@ public record NodeTasks(
     return new PeriodicTask(
         ROLE,
         () -> {
-          if (host.first().stateMachine().role().state() != null && !isStarted.getAndSet(true)) {
+          if (host.cluster().role().state() != null && !isStarted.getAndSet(true)) {
             Duration period = StandbyFollower.PERIOD;
             runner.start(new PeriodicTask(period, TaskThread.STANDBY, follower::run));
             runner.start(new PeriodicTask(period, TaskThread.STANDBY_AUTH, standbyAuth::run));

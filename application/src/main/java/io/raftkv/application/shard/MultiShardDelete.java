@@ -185,7 +185,7 @@ final class MultiShardDelete {
   private CompletableFuture<ShardResponse.StoredOutcome> lookupOutcome(RequestId requestId) {
     LocalReplicas groups = router.groups();
     return groups
-        .first()
+        .cluster()
         .readGate()
         .whenCurrent(
             () ->

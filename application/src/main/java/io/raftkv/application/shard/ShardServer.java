@@ -44,7 +44,7 @@ public final class ShardServer {
   }
 
   public CompletableFuture<ShardResponse> respond(ShardRequest request) {
-    Group group = request.shard() == 0 ? groups.first() : groups.of(request.shard());
+    Group group = groups.of(request.shard());
     if (group == null
         || !(needsKeys(request.body())
             ? ShardLocator.isReady(group)

@@ -24,16 +24,7 @@ import org.jspecify.annotations.Nullable;
  * The leases of a sharded store: those of the first group, with the keys that are attached to their
  * copies in shards.
  */
-final class ShardedLeases implements Leases {
-  private final LocalReplicas groups;
-  private final Caller caller;
-  private final KeyRanges visible;
-
-  ShardedLeases(LocalReplicas groups, Caller caller, KeyRanges visible) {
-    this.groups = groups;
-    this.caller = caller;
-    this.visible = visible;
-  }
+record ShardedLeases(LocalReplicas groups, Caller caller, KeyRanges visible) implements Leases {
 
   private Leases first() {
     return groups.first().store().forCaller(caller).leases().within(visible);
@@ -58,16 +49,16 @@ final class ShardedLeases implements Leases {
   public CompletableFuture<LeaseReply<Ended>> revoke(long id) {
     // This node may not have heard of a new lease yet.
     return groups
-        .first()
+        .cluster()
         .readGate()
         .whenCurrent(
-            () -> revoke(id, groups.first().stateMachine().leases().get(id)),
+            () -> revoke(id, groups.cluster().leases().get(id)),
             why -> new LeaseReply.Failed<>(new WriteReply.Refused(why)));
   }
 
   private CompletableFuture<LeaseReply<Ended>> revoke(long id, @Nullable Lease lease) {
     if (caller instanceof Caller.Known
-        && caller.authRevision() < groups.first().stateMachine().authState().revision()) {
+        && caller.authRevision() < groups.cluster().auth().revision()) {
       return CompletableFuture.completedFuture(
           new LeaseReply.Failed<>(new WriteReply.Denied(Denial.SCOPE)));
     }

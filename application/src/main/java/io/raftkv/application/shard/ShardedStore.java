@@ -10,21 +10,20 @@ import io.raftkv.application.api.kv.PageQuery;
 import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.application.api.kv.RangeDeletionReply;
 import io.raftkv.application.api.kv.ReadFailure;
+import io.raftkv.application.api.kv.ReadReply;
 import io.raftkv.application.api.kv.RevisionReply;
-import io.raftkv.application.lease.LifetimeMapping;
 import io.raftkv.application.shard.routing.LocalReplicas;
+import io.raftkv.application.shard.routing.LocalShard;
 import io.raftkv.application.shard.routing.ReadRouter;
 import io.raftkv.application.shard.routing.RetryBudget;
 import io.raftkv.application.shard.routing.ShardLocator;
 import io.raftkv.application.shard.routing.ShardSpan;
+import io.raftkv.application.shard.routing.WriteRoute;
 import io.raftkv.application.shard.rpc.RequestContext;
 import io.raftkv.application.shard.txn.TransactionCounts;
-import io.raftkv.application.store.WriteHold;
-import io.raftkv.domain.command.ClockCorrection;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.label.ChangeLabel;
-import io.raftkv.domain.standby.StandbyState;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -40,7 +39,6 @@ final class ShardedStore implements KeyValueStore {
   private final Caller caller;
   private final RequestContext context;
   private final TransactionCounts counts;
-  private final WriteRouter router;
 
   ShardedStore(LocalReplicas groups, Caller caller, TransactionCounts counts) {
     this.groups = groups;
@@ -51,36 +49,17 @@ final class ShardedStore implements KeyValueStore {
     this.context =
         given.label() == null
             ? given
-            : given.withLabel(groups.first().store().labels().accepted(given.label()));
-    this.router = new WriteRouter(groups, context, counts);
-  }
-
-  /** A demotion may have been interrupted before it reached the shards. */
-  private boolean isDemotedWithShards() {
-    return groups.first().stateMachine().role().is(StandbyState.Role.DEMOTED)
-        && !groups.map().live().isEmpty();
+            : given.withLabel(groups.cluster().labels().accepted(given.label()));
   }
 
   @Override
   public <R> CompletableFuture<R> execute(KvRequest<R> request) {
-    if (groups.first().readGate().unavailableReason() == Refusal.REMOVED) {
+    if (groups.cluster().readGate().unavailableReason() == Refusal.REMOVED) {
       // The shards would still take the requests of a node that the cluster has put out.
       return CompletableFuture.completedFuture(request.refused(Refusal.REMOVED));
     }
-    WriteHold hold = groups.first().store().hold();
-    if (hold != null && request instanceof KvRequest.Write<R>) {
-      return CompletableFuture.completedFuture(request.refused(hold.refusal()));
-    }
-    if (request instanceof KvRequest.Write<R> write
-        && !groups.first().givesDeadlines()
-        && hasDeadline(write)) {
-      return CompletableFuture.completedFuture(request.refused(Refusal.RECOVERING));
-    }
-    if (request instanceof KvRequest.Write<R> && isDemotedWithShards()) {
-      return CompletableFuture.completedFuture(request.refused(Refusal.NOT_PRIMARY));
-    }
     return switch (request) {
-      case KvRequest.Get get -> request.futureOf(get, readKey(get.key(), get, PastRouter::get));
+      case KvRequest.Get get -> request.futureOf(get, get(get));
       case KvRequest.History history ->
           request.futureOf(history, readKey(history.key(), history, PastRouter::history));
       case KvRequest.Scan scan -> request.futureOf(scan, readPage(scan));
@@ -97,20 +76,43 @@ final class ShardedStore implements KeyValueStore {
           request.futureOf(all, new ShardedCompaction(groups, caller).compactAll(all));
       case KvRequest.BumpRevision bump ->
           request.futureOf(bump, new ShardedCompaction(groups, caller).run(bump));
-      case KvRequest.Write<R> write -> router.run(write);
+      case KvRequest.Write<R> write -> write(write);
     };
   }
 
-  private CompletableFuture<RangeDeletionReply> deleteInParts(KvRequest.DeleteRange delete) {
-    ChangeLabel label = groups.first().store().labels().forSteps(context.label());
-    return new MultiShardDelete(new WriteRouter(groups, context.withLabel(label), counts), delete)
-        .run();
+  private CompletableFuture<ReadReply> get(KvRequest.Get get) {
+    return firstOrRouted(
+        get, () -> firstStore().execute(get), () -> readKey(get.key(), get, PastRouter::get));
   }
 
-  private static boolean hasDeadline(KvRequest.Write<?> write) {
-    ClockCorrection shift = new ClockCorrection(1);
-    return write instanceof KvRequest.SetTimeToLive
-        || !new LifetimeMapping(shift::correct, shift::correct).applyTo(write).equals(write);
+  private <R> CompletableFuture<R> write(KvRequest.Write<R> write) {
+    long nextEpoch = WriteRoute.nextEpoch(groups);
+    return firstOrRouted(
+        write,
+        () -> LocalShard.first(groups).write(context, write, nextEpoch),
+        () -> new WriteRouter(groups, context, counts).run(write));
+  }
+
+  /** Routes a request only if the store has had a shard, or has just got its first one. */
+  private <R> CompletableFuture<R> firstOrRouted(
+      KvRequest<R> request,
+      Supplier<CompletableFuture<R>> atFirst,
+      Supplier<CompletableFuture<R>> routed) {
+    if (!groups.cluster().ownership().isUndivided()) {
+      return routed.get();
+    }
+    CompletableFuture<R> sent = atFirst.get();
+    return sent.thenCompose(reply -> request.refusal(reply) == Refusal.MOVED ? routed.get() : sent);
+  }
+
+  private KeyValueStore firstStore() {
+    return groups.first().store().forSender(context);
+  }
+
+  private CompletableFuture<RangeDeletionReply> deleteInParts(KvRequest.DeleteRange delete) {
+    ChangeLabel label = groups.cluster().labels().forSteps(context.label());
+    return new MultiShardDelete(new WriteRouter(groups, context.withLabel(label), counts), delete)
+        .run();
   }
 
   private <R, Q extends KvRequest.Read<R>> CompletableFuture<R> readKey(
@@ -131,7 +133,7 @@ final class ShardedStore implements KeyValueStore {
                     .thenApply(result -> result.reply());
     return new RetryBudget(groups)
         .repeatWhileMoved(
-            read, () -> groups.first().readGate().whenCurrent(ofGroup, read::refused));
+            read, () -> groups.cluster().readGate().whenCurrent(ofGroup, read::refused));
   }
 
   /** Reads the page, and begins anew if the shards change meanwhile. */
@@ -161,7 +163,7 @@ final class ShardedStore implements KeyValueStore {
   public Leases leases() {
     // The first shard may be unknown here yet, and have keys that the caller must not touch.
     return groups.map().live().isEmpty() && caller.rights().writable().isAll()
-        ? groups.first().store().forSender(context).leases()
+        ? firstStore().leases()
         : new ShardedLeases(groups, caller, KeyRanges.ALL);
   }
 

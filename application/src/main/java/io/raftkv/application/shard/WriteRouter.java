@@ -56,7 +56,7 @@ record WriteRouter(LocalReplicas groups, RequestContext context, TransactionCoun
   }
 
   /** Returns all keys that the write can read or change. */
-  private static List<KeyRange> ranges(KvRequest.Write<?> request) {
+  static List<KeyRange> ranges(KvRequest.Write<?> request) {
     Stream<KeyAccess> accesses =
         switch (request) {
           case KvRequest.Txn(var transaction, _) -> transaction.accesses();
@@ -82,7 +82,7 @@ record WriteRouter(LocalReplicas groups, RequestContext context, TransactionCoun
     }
     // Only this node authorizes such reads, so it must know every acknowledged revocation.
     return groups
-        .first()
+        .cluster()
         .readGate()
         .whenCurrent(() -> sendTo(holder, route, request), request::refused);
   }

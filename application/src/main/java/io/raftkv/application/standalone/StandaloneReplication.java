@@ -18,13 +18,33 @@ import java.util.Map;
 public final class StandaloneReplication implements Replication {
   private final ReplicatedLog log;
   private final StandaloneCluster cluster;
-  private final StandaloneBarrier barrier;
+  private final ReadBarrier barrier;
+  private final LeaderTerm term;
   private final InstantSource clock;
 
   public StandaloneReplication(ReplicatedLog log, StandaloneCluster cluster, InstantSource clock) {
+    this(log, cluster, new StandaloneBarrier(log::unavailableReason), clock);
+  }
+
+  private StandaloneReplication(
+      ReplicatedLog log,
+      StandaloneCluster cluster,
+      StandaloneBarrier barrier,
+      InstantSource clock) {
+    this(log, cluster, barrier, barrier, clock);
+  }
+
+  /** Creates the replication of a test that decides when reads may go on. */
+  public StandaloneReplication(
+      ReplicatedLog log,
+      StandaloneCluster cluster,
+      ReadBarrier barrier,
+      LeaderTerm term,
+      InstantSource clock) {
     this.log = log;
     this.cluster = cluster;
-    this.barrier = new StandaloneBarrier(log::unavailableReason);
+    this.barrier = barrier;
+    this.term = term;
     this.clock = clock;
   }
 
@@ -45,7 +65,7 @@ public final class StandaloneReplication implements Replication {
 
   @Override
   public LeaderTerm leaderTerm() {
-    return barrier;
+    return term;
   }
 
   @Override

@@ -2,14 +2,12 @@ package io.raftkv.application.standby;
 
 import io.raftkv.application.api.admin.ChangeLog;
 import io.raftkv.application.api.kv.ReadConsistency;
-import io.raftkv.application.group.Group;
 import io.raftkv.application.port.ServerLog;
 import io.raftkv.application.port.changelog.ChangeSource;
 import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.domain.changelog.ChangeBatch;
 import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.changelog.PositionTracker;
-import io.raftkv.domain.command.Command;
 import io.raftkv.domain.standby.StandbyCommand;
 import io.raftkv.domain.standby.StandbyState;
 import java.io.IOException;
@@ -41,7 +39,6 @@ final class LastWrites {
   private static final Duration POLL = Duration.ofMillis(50);
 
   private final LocalReplicas groups;
-  private final Group group;
   private final StandbyFollower follower;
   private final ServerLog log;
   private final Executor threads;
@@ -49,7 +46,6 @@ final class LastWrites {
 
   LastWrites(LocalReplicas groups, StandbyFollower follower, ServerLog log, Executor threads) {
     this.groups = groups;
-    this.group = groups.first();
     this.follower = follower;
     this.log = log;
     this.threads = threads;
@@ -61,7 +57,7 @@ final class LastWrites {
   }
 
   private @Nullable StandbyState state() {
-    return group.stateMachine().role().state();
+    return groups.cluster().role().state();
   }
 
   /**
@@ -77,7 +73,7 @@ final class LastWrites {
         return batch.end() != ChangeBatch.End.CURRENT;
       }
       if (batch.records().isEmpty()) {
-        var _ = group.environment().scheduler().after(POLL).join();
+        var _ = groups.environment().scheduler().after(POLL).join();
       }
       at = batch.to();
     }
@@ -102,7 +98,7 @@ final class LastWrites {
       if (!hasChangesAfter(state.peer(), position(state.peer()))) {
         return null;
       }
-      var _ = group.environment().scheduler().after(POLL).join();
+      var _ = groups.environment().scheduler().after(POLL).join();
     }
     if (position(state.peer()).equals(state.position())) {
       warn("the standby makes no progress");
@@ -132,7 +128,7 @@ final class LastWrites {
               }
             },
             threads);
-    if (!group
+    if (!groups
         .environment()
         .scheduler()
         .completeOnTimeout(found.thenApply(_ -> true), false, SWITCH_TIMEOUT.dividedBy(2))
@@ -153,7 +149,7 @@ final class LastWrites {
     }
     ChangeBatch missing = missing(state.peer());
     if (!missing.records().isEmpty()
-        && group.environment().clock().millis() - state.completeMillis()
+        && groups.environment().clock().millis() - state.completeMillis()
             > SWITCH_LAG_MAX.toMillis()) {
       return "this standby is over "
           + SWITCH_LAG_MAX.toSeconds()
@@ -164,14 +160,9 @@ final class LastWrites {
     }
     // The primary must not stop unless this log takes the command. With that token, it does
     // nothing.
-    var _ =
-        StandbySteps.isApplied(
-            group
-                .commit()
-                .submit(new Command.StandbyOp(new StandbyCommand.TakeOver(~token)))
-                .join());
+    var _ = new OwnSite(groups).submit(0, new StandbyCommand.TakeOver(~token));
     ChangeSource.Demotion demotion =
-        follower.source().demote(state.peer(), group.stateMachine().view().storeId());
+        follower.source().demote(state.peer(), groups.cluster().view().storeId());
     if (demotion == ChangeSource.Demotion.REJECTED) {
       return "the other site is not the primary any more, or has handed over to another standby";
     }
@@ -185,7 +176,7 @@ final class LastWrites {
           // A stalled backup may end with a demotion that was undone. Progress disproves that even
           // if the clocks differ.
           if (batch.completeMillis() > firstMillis
-              || group.environment().clock().millis() - batch.completeMillis()
+              || groups.environment().clock().millis() - batch.completeMillis()
                   < DEMOTION_AGE_MAX.toMillis()) {
             return null;
           }
@@ -195,7 +186,7 @@ final class LastWrites {
       } catch (IOException e) {
         why = String.valueOf(e.getMessage());
       }
-      var _ = group.environment().scheduler().after(POLL).join();
+      var _ = groups.environment().scheduler().after(POLL).join();
     }
     throw new IOException(
         demotion == ChangeSource.Demotion.DONE
@@ -214,9 +205,9 @@ final class LastWrites {
   private boolean isAdvancing(ChangeBatch batch) throws IOException {
     long endNanos = groups.nanoTime() + SWITCH_LAG_MAX.toNanos();
     boolean isRecent =
-        group.environment().clock().millis() - batch.completeMillis() <= SWITCH_LAG_MAX.toMillis();
+        groups.environment().clock().millis() - batch.completeMillis() <= SWITCH_LAG_MAX.toMillis();
     while (!isRecent && groups.nanoTime() - endNanos < 0) {
-      var _ = group.environment().scheduler().after(POLL).join();
+      var _ = groups.environment().scheduler().after(POLL).join();
       isRecent = missing(batch.storeId()).completeMillis() > batch.completeMillis();
     }
     return isRecent;
@@ -236,7 +227,7 @@ final class LastWrites {
   }
 
   private ChangeBatch missing(long primary) throws IOException {
-    StandbySteps.awaitReadable(group, ReadConsistency.LINEARIZABLE);
+    StandbySteps.awaitReadable(groups.cluster().readGate(), ReadConsistency.LINEARIZABLE);
     token = following(primary).token();
     return read(primary, position(primary));
   }

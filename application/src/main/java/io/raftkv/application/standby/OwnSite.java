@@ -2,6 +2,7 @@ package io.raftkv.application.standby;
 
 import io.raftkv.application.api.admin.SiteReport;
 import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.cluster.ClusterState;
 import io.raftkv.application.port.ServerLog;
 import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.application.shard.routing.ShardLocator;
@@ -10,26 +11,25 @@ import io.raftkv.domain.command.Command;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.standby.StandbyCommand;
 import io.raftkv.domain.standby.StandbyState;
-import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
 
 /** Reads and changes the role of this cluster, in all its groups. Thread-safe; blocks. */
 record OwnSite(LocalReplicas groups) {
   SiteReport report() throws IOException {
     awaitCurrent();
-    StateMachine machine = groups.first().stateMachine();
-    boolean isHeld = groups.first().store().hold() != null;
-    StandbyState state = machine.role().state();
+    ClusterState cluster = groups.cluster();
+    boolean isHeld = cluster.hold() != null;
+    StandbyState state = cluster.role().state();
     ChangePosition followed = state == null ? null : state.position();
     SiteReport.Writes allowed = isHeld ? SiteReport.Writes.UNDECIDED : SiteReport.Writes.TAKEN;
     return new SiteReport(
-        machine.view().storeId(),
+        cluster.view().storeId(),
         state == null || state.role() == StandbyState.Role.PROMOTED
             ? allowed
             : SiteReport.Writes.REFUSED,
         state == null ? Command.NO_STORE_ID : state.peer(),
-        machine.view().revision(),
-        !machine.ownership().isUndivided(),
+        cluster.view().revision(),
+        !cluster.ownership().isUndivided(),
         followed == null ? 0 : followed.first().revision(),
         0);
   }
@@ -63,7 +63,7 @@ record OwnSite(LocalReplicas groups) {
   }
 
   void awaitCurrent() throws IOException {
-    StandbySteps.awaitReadable(groups.first(), ReadConsistency.LINEARIZABLE);
+    StandbySteps.awaitReadable(groups.cluster().readGate(), ReadConsistency.LINEARIZABLE);
   }
 
   boolean submit(long toGroup, StandbyCommand command) throws IOException {

@@ -2,10 +2,10 @@ package io.raftkv.application.standby;
 
 import io.raftkv.application.api.admin.ChangeLog;
 import io.raftkv.application.api.admin.SiteReport;
+import io.raftkv.application.cluster.WriteHold;
 import io.raftkv.application.port.ServerLog;
 import io.raftkv.application.port.changelog.ChangeSource;
 import io.raftkv.application.shard.routing.LocalReplicas;
-import io.raftkv.application.store.WriteHold;
 import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
 import java.time.Duration;
@@ -45,12 +45,13 @@ public final class SiteCheck {
   private long dueNanos;
 
   /**
-   * Creates the check, and holds the node's writes back.
+   * Creates the check.
    *
    * @param needsAdmin whether the node's settings require credentials
    * @param threads runs tasks that may wait long for the other site
    */
   public SiteCheck(
+      StateMachine first,
       LocalReplicas groups,
       ChangeLog changes,
       ChangeSource source,
@@ -58,7 +59,7 @@ public final class SiteCheck {
       ServerLog log,
       Executor threads) {
     this.groups = groups;
-    this.machine = groups.first().stateMachine();
+    this.machine = first;
     this.site = new OwnSite(groups);
     this.changes = changes;
     this.source = source;
@@ -66,7 +67,11 @@ public final class SiteCheck {
     this.log = log;
     this.threads = threads;
     dueNanos = groups.nanoTime();
-    groups.first().store().holdWrites(() -> hasRole() ? null : hold);
+  }
+
+  /** Returns why this node takes no writes yet; null if it does. Thread-safe. */
+  public @Nullable WriteHold hold() {
+    return hasRole() ? null : hold;
   }
 
   /** Returns whether a command has decided the cluster's role. */

@@ -64,9 +64,10 @@ public final class StandbyFollower {
    *
    * @param source null if the settings name no other site
    */
-  public StandbyFollower(LocalReplicas groups, @Nullable ChangeSource source, ServerLog log) {
+  public StandbyFollower(
+      Group first, LocalReplicas groups, @Nullable ChangeSource source, ServerLog log) {
     this.groups = groups;
-    this.group = groups.first();
+    this.group = first;
     this.source = source;
     this.log = log;
   }
@@ -108,8 +109,9 @@ public final class StandbyFollower {
       pause = RETRY;
       try {
         switch (state.role()) {
-          case COPYING -> copy(new StandbySteps(groups, state), "the standby has no complete copy");
-          case FOLLOWING -> follow(new StandbySteps(groups, state));
+          case COPYING ->
+              copy(new StandbySteps(group, groups, state), "the standby has no complete copy");
+          case FOLLOWING -> follow(new StandbySteps(group, groups, state));
           case PROMOTED -> demotePeer(state);
           case DEMOTED -> {}
         }
@@ -194,7 +196,7 @@ public final class StandbyFollower {
     pause = RETRY_COPY;
     steps.requireRoom();
     StandbySteps.awaitReadable(
-        group, ReadConsistency.LINEARIZABLE); // the keys must be those of the role
+        group.readGate(), ReadConsistency.LINEARIZABLE); // the keys must be those of the role
     if (RollbackCheck.isForked(source(), steps.state(), group.stateMachine())) {
       stopAtFork(steps);
     } else {
@@ -256,7 +258,7 @@ public final class StandbyFollower {
   }
 
   private void demotePeer(StandbyState state) throws IOException {
-    StandbySteps.awaitReadable(group, ReadConsistency.LINEARIZABLE);
+    StandbySteps.awaitReadable(group.readGate(), ReadConsistency.LINEARIZABLE);
     if (!state.equals(group.stateMachine().role().state())) {
       return; // the role was one of the past, and the other site may be the rightful primary again
     }

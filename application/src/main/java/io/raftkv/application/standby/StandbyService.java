@@ -4,11 +4,11 @@ import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.admin.ChangeLog;
 import io.raftkv.application.api.admin.SiteReport;
 import io.raftkv.application.api.admin.Standby;
-import io.raftkv.application.group.Group;
+import io.raftkv.application.cluster.WriteHold;
 import io.raftkv.application.port.ServerLog;
 import io.raftkv.application.port.changelog.ChangeSource;
 import io.raftkv.application.shard.routing.LocalReplicas;
-import io.raftkv.application.store.WriteHold;
+import io.raftkv.application.shard.routing.ShardLocator;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.shard.Shard;
@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StandbyService implements Standby {
   private final LocalReplicas groups;
-  private final Group group;
   private final OwnSite site;
   private final ChangeLog changes;
   private final StandbyFollower follower;
@@ -45,7 +44,6 @@ public final class StandbyService implements Standby {
       ServerLog log,
       Executor threads) {
     this.groups = groups;
-    this.group = groups.first();
     this.site = new OwnSite(groups);
     this.changes = changes;
     this.follower = follower;
@@ -60,16 +58,16 @@ public final class StandbyService implements Standby {
 
   @Override
   public Status status() {
-    AppliedState view = group.stateMachine().view();
+    AppliedState view = groups.cluster().view();
     StandbyState state = state();
-    WriteHold hold = group.store().hold();
+    WriteHold hold = groups.cluster().hold();
     if (hold != null) {
       return new Status(view.storeId(), view.revision(), null, null, hold.why(), true);
     }
     Duration lag =
         state != null && (state.role() == StandbyState.Role.FOLLOWING || state.isForked())
             ? Duration.ofMillis(
-                Math.max(0, group.environment().clock().millis() - state.completeMillis()))
+                Math.max(0, groups.environment().clock().millis() - state.completeMillis()))
             : null;
     return new Status(
         view.storeId(), view.revision(), state, lag, state == null ? null : follower.problem());
@@ -85,7 +83,7 @@ public final class StandbyService implements Standby {
   }
 
   private @Nullable StandbyState state() {
-    return group.stateMachine().role().state();
+    return groups.cluster().role().state();
   }
 
   private Reply run(String result, Change change) {
@@ -149,16 +147,16 @@ public final class StandbyService implements Standby {
                 : ";")
             + " start this cluster with empty folders";
       }
-      if (group.stateMachine().view().keys() > 0 && lastWrites().refusesWrites(base)) {
+      if (groups.cluster().view().keys() > 0 && lastWrites().refusesWrites(base)) {
         return "the other site is a standby or demoted, so this cluster may have the newer keys; run this at the other site";
       }
-      if (discard || group.stateMachine().view().keys() == 0) {
+      if (discard || groups.cluster().view().keys() == 0) {
         removeEndedShards();
       }
       return site.submit(
               0,
               new StandbyCommand.Follow(
-                  base.storeId(), group.environment().secureRandom().nextLong(), discard))
+                  base.storeId(), groups.environment().secureRandom().nextLong(), discard))
           ? null
           : "this cluster has keys, which those of the other site would replace; allow that with --discard";
     }
@@ -167,7 +165,9 @@ public final class StandbyService implements Standby {
   /** A standby's log refuses changes of the shard map, so these shards would stay for good. */
   private void removeEndedShards() throws IOException {
     for (Shard shard : groups.map().all()) {
-      if (!(group.commit().submit(new Command.ShardOp(new ShardCommand.Remove(shard.id()))).join()
+      if (!(ShardLocator.byId(0, groups)
+              .submit(new Command.ShardOp(new ShardCommand.Remove(shard.id())))
+              .join()
           instanceof WriteReply.Applied)) {
         throw new IOException("this cluster cannot write to its log");
       }
@@ -183,7 +183,7 @@ public final class StandbyService implements Standby {
   }
 
   private @Nullable String becomePrimary(boolean force) throws IOException {
-    WriteHold hold = group.store().hold();
+    WriteHold hold = groups.cluster().hold();
     if (hold != null) {
       if (!force) {
         return hold.why();
@@ -245,7 +245,7 @@ public final class StandbyService implements Standby {
           new StandbyState(
               state.role(),
               primary,
-              group.environment().secureRandom().nextLong(),
+              groups.environment().secureRandom().nextLong(),
               state.position(),
               state.completeMillis());
       // If this is rejected, another step has replaced the token.

@@ -4,6 +4,7 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.group.Group;
+import io.raftkv.application.log.ReadGate;
 import io.raftkv.application.problem.Problems;
 import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.domain.changelog.ChangePosition;
@@ -31,8 +32,8 @@ final class StandbySteps {
     }
   }
 
-  StandbySteps(LocalReplicas groups, StandbyState from) {
-    this.group = groups.first();
+  StandbySteps(Group first, LocalReplicas groups, StandbyState from) {
+    this.group = first;
     this.bytesMax = groups.commonEntryBytes() / 2;
     this.state = from;
   }
@@ -57,7 +58,7 @@ final class StandbySteps {
     } else {
       // A role is visible before its entry's revision, and a former leader may have proposed that
       // entry.
-      awaitReadable(group, ReadConsistency.LINEARIZABLE);
+      awaitReadable(group.readGate(), ReadConsistency.LINEARIZABLE);
       boolean renumbers =
           state.hasOwnRevisions(group.stateMachine().view().revision())
               || records.stream().anyMatch(record -> record.ordering() != null);
@@ -130,7 +131,7 @@ final class StandbySteps {
       throw new IOException("the role or the leader of this cluster has changed");
     }
     state = next;
-    awaitReadable(group, ReadConsistency.STALE);
+    awaitReadable(group.readGate(), ReadConsistency.STALE);
   }
 
   void requireRoom() throws IOException {
@@ -165,8 +166,8 @@ final class StandbySteps {
     };
   }
 
-  static void awaitReadable(Group group, ReadConsistency consistency) throws IOException {
-    Refusal why = group.readGate().whenReadable(consistency).join().refusal();
+  static void awaitReadable(ReadGate gate, ReadConsistency consistency) throws IOException {
+    Refusal why = gate.whenReadable(consistency).join().refusal();
     if (why != null) {
       throw new IOException(Problems.of(why).message());
     }

@@ -1,5 +1,6 @@
 package io.raftkv.application.store;
 
+import io.raftkv.application.clock.StoreTime;
 import io.raftkv.application.log.GroupCommit;
 import io.raftkv.domain.access.Actor;
 import io.raftkv.domain.access.AuthContext;
@@ -16,7 +17,6 @@ import java.util.Deque;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,10 +41,9 @@ public final class HistoryCompactor {
 
   private final StateMachine state;
   private final GroupCommit groupCommit;
-  private final InstantSource clock;
+  private final StoreTime clock;
   private final BooleanSupplier leads;
   private CompletableFuture<?> underWay = CompletableFuture.completedFuture(null);
-  private volatile @Nullable ToLongFunction<Duration> horizons;
   private ChangeHistory counted;
   private long evicted;
 
@@ -82,14 +81,9 @@ public final class HistoryCompactor {
       StateMachine state, GroupCommit groupCommit, InstantSource clock, BooleanSupplier leads) {
     this.state = state;
     this.groupCommit = groupCommit;
-    this.clock = clock;
+    this.clock = StoreTime.of(clock);
     this.leads = leads;
     this.counted = state.history();
-  }
-
-  /** Sets what returns the latest time that is certainly so long ago; negative if none is. */
-  public void useHorizon(ToLongFunction<Duration> horizon) {
-    horizons = horizon;
   }
 
   /**
@@ -101,8 +95,7 @@ public final class HistoryCompactor {
   public CompletableFuture<?> compact(Duration retention) {
     long published = state.view().revision();
     long now = clock.millis();
-    ToLongFunction<Duration> certain = horizons;
-    long horizon = certain == null ? now - retention.toMillis() : certain.applyAsLong(retention);
+    long horizon = clock.horizon(retention);
     long slack = Math.min(retention.toMillis() / SLACK_SHARE, SLACK_MILLIS_MAX);
     long marked = updateMarks(new Mark(now, published), slack, horizon);
     noteEvictions();

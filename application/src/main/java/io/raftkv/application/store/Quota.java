@@ -28,13 +28,14 @@ final class Quota {
   private final StateMachine state;
   private final ValueLog values;
   private volatile long bytes;
-  private volatile long heapBytes = Long.MAX_VALUE;
+  private volatile long heapBytes;
   private volatile long ofPeers = Long.MAX_VALUE;
 
-  Quota(StateMachine state, ValueLog values, long bytes) {
-    this.values = values;
+  Quota(StateMachine state, StoreOptions options) {
+    this.values = options.values();
     this.state = state;
-    this.bytes = bytes;
+    this.bytes = options.quotaBytes();
+    this.heapBytes = options.heapQuotaBytes();
   }
 
   long bytes() {

@@ -28,38 +28,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * The leases of a {@link ReplicatedStore}. Leases are granted and revoked through the log. The
  * leader renews them without it.
+ *
+ * @param store the caller's view of the store
+ * @param authContext the caller's rights; null if the caller needs none, as long as authentication
+ *     is disabled
+ * @param visible the keys that the caller may see
  */
-final class ReplicatedLeases implements Leases {
-
-  private final ReplicatedStore store;
-  private final StateMachine machine;
-  private final LeaseRenewalBatcher batcher;
-  private final Environment environment;
-  private final @Nullable AuthContext authContext;
-  private final KeyRanges visible;
-
-  /**
-   * Creates the leases for one caller.
-   *
-   * @param store the caller's view of the store
-   * @param authContext the caller's rights; null if the caller needs none, as long as
-   *     authentication is disabled
-   * @param visible the keys that the caller may see
-   */
-  ReplicatedLeases(
-      ReplicatedStore store,
-      StateMachine machine,
-      LeaseRenewalBatcher batcher,
-      Environment environment,
-      @Nullable AuthContext authContext,
-      KeyRanges visible) {
-    this.store = store;
-    this.machine = machine;
-    this.batcher = batcher;
-    this.environment = environment;
-    this.authContext = authContext;
-    this.visible = visible;
-  }
+record ReplicatedLeases(
+    ReplicatedStore store,
+    StateMachine machine,
+    LeaseRenewalBatcher batcher,
+    Environment environment,
+    @Nullable AuthContext authContext,
+    KeyRanges visible)
+    implements Leases {
 
   @Override
   public Leases within(KeyRanges narrower) {

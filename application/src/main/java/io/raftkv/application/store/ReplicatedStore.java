@@ -22,6 +22,7 @@ import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.application.api.kv.ReadReply;
 import io.raftkv.application.api.kv.RevisionReply;
 import io.raftkv.application.api.kv.SizesReply;
+import io.raftkv.application.clock.StoreTime;
 import io.raftkv.application.lease.LeaseRenewalBatcher;
 import io.raftkv.application.load.RequestTimer;
 import io.raftkv.application.log.GroupCommit;
@@ -31,7 +32,6 @@ import io.raftkv.application.port.PointReadCache;
 import io.raftkv.application.port.Scheduler;
 import io.raftkv.application.port.log.LeaseRenewer;
 import io.raftkv.application.port.log.ReadBarrier;
-import io.raftkv.application.port.log.ValueLog;
 import io.raftkv.application.shard.rpc.RequestContext;
 import io.raftkv.application.trace.RequestTrace;
 import io.raftkv.application.txn.OrderedTxnValidator;
@@ -51,22 +51,20 @@ import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.label.ChangeLabel;
 import io.raftkv.domain.mvcc.KeySpace;
-import io.raftkv.domain.mvcc.MemoryEstimate;
 import io.raftkv.domain.mvcc.NeededValues;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.state.StateMachine;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The key-value store over the state machine. Writes go through group commit, and reads through the
  * read gate.
+ *
+ * <p>Internal: any release may change its members.
  */
 public final class ReplicatedStore implements KeyValueStore {
   private static final CompletableFuture<ReadBarrier.Reached> RECOVERING =
@@ -77,10 +75,9 @@ public final class ReplicatedStore implements KeyValueStore {
   private final ReadGate readGate;
   private final StateMachine stateMachine;
   private final PointReadCache cache;
-  private final InstantSource clock;
+  private final StoreOptions options;
   private final Environment environment;
   private final Deadlines deadlines;
-  private volatile BooleanSupplier knowsTime = () -> true;
   private final Quota quota;
   private final HistoryThrottle throttle;
   private final LeaseRenewalBatcher leaseBatcher;
@@ -92,20 +89,11 @@ public final class ReplicatedStore implements KeyValueStore {
   private final long nextEpoch; // as in Fence
 
   private volatile boolean open;
-  private volatile int responseKeys = Integer.MAX_VALUE;
-  private volatile Supplier<@Nullable WriteHold> hold = () -> null;
-  private volatile @Nullable Supplier<CompletableFuture<?>> beforeRequests;
-  private volatile LongFunction<List<Long>> otherMeanings = _ -> List.of();
 
   /**
    * Creates a store that refuses every request until it is opened.
    *
-   * @param quotaBytes the memory that keys and remembered requests may use, as {@link
-   *     MemoryEstimate} counts it; writes in progress when the limit is reached are still applied.
-   *     Requests may take half of it; beyond that, the store takes only writes that it need not
-   *     remember
    * @param leaseRenewer asks the leader about leases
-   * @param values the log in which the state keeps its large values
    */
   public ReplicatedStore(
       GroupCommit groupCommit,
@@ -113,17 +101,17 @@ public final class ReplicatedStore implements KeyValueStore {
       StateMachine stateMachine,
       PointReadCache cache,
       Environment environment,
-      long quotaBytes,
       LeaseRenewer leaseRenewer,
-      ValueLog values) {
+      StoreOptions options) {
     this.groupCommit = groupCommit;
     this.readGate = readGate;
     this.stateMachine = stateMachine;
     this.cache = cache;
-    this.clock = environment.clock();
+    this.options = options;
+    StoreTime clock = StoreTime.of(environment.clock());
     this.environment = environment;
-    this.deadlines = new Deadlines(clock, clock, () -> knowsTime.getAsBoolean());
-    this.quota = new Quota(stateMachine, values, quotaBytes);
+    this.deadlines = new Deadlines(clock, clock, clock::settle);
+    this.quota = new Quota(stateMachine, options);
     Scheduler scheduler = environment.scheduler();
     this.throttle = new HistoryThrottle(stateMachine, quota, readGate, clock, scheduler);
     this.leaseBatcher =
@@ -147,7 +135,7 @@ public final class ReplicatedStore implements KeyValueStore {
     this.readGate = base.readGate;
     this.stateMachine = base.stateMachine;
     this.cache = base.cache;
-    this.clock = base.clock;
+    this.options = base.options;
     this.environment = base.environment;
     this.deadlines = base.deadlines;
     this.quota = base.quota;
@@ -171,28 +159,13 @@ public final class ReplicatedStore implements KeyValueStore {
     quota.heapBytes(heapBytes);
   }
 
-  /** Sets the most keys that the reads of a transaction may return. */
-  public void limitResponseKeys(int keys) {
-    base.responseKeys = keys;
-  }
-
   public int responseKeys() {
-    return base.responseKeys;
+    return options.responseKeys();
   }
 
   /** Sets the memory that the other replicas have for keys and remembered requests. */
   public void limitByPeers(long quotaBytes) {
     quota.ofPeers(quotaBytes);
-  }
-
-  /** Sets the source of {@link #hold}. Call this method before {@link #open}. */
-  public void holdWrites(Supplier<@Nullable WriteHold> source) {
-    base.hold = source;
-  }
-
-  /** Returns why this node takes no writes although its cluster's role allows them, or null. */
-  public @Nullable WriteHold hold() {
-    return base.hold.get();
   }
 
   /** Starts to serve requests. Call this method once the log has been read to its end. */
@@ -215,7 +188,7 @@ public final class ReplicatedStore implements KeyValueStore {
   public boolean isReadable() {
     return isOpen()
         && stateMachine.role().servesReads(stateMachine.isNew())
-        && !(stateMachine.isNew() && hold() != null);
+        && !(stateMachine.isNew() && options.isHeld().getAsBoolean());
   }
 
   /**
@@ -306,13 +279,6 @@ public final class ReplicatedStore implements KeyValueStore {
     if (!isOpen()) {
       return CompletableFuture.completedFuture(new WriteReply.Refused(Refusal.RECOVERING));
     }
-    WriteHold held = hold();
-    if (held != null && !isRemembered(id)) {
-      return CompletableFuture.completedFuture(new WriteReply.Refused(held.refusal()));
-    }
-    if (stateMachine.role().refusesWrites() && !isRemembered(id)) {
-      return CompletableFuture.completedFuture(new WriteReply.Refused(Refusal.NOT_PRIMARY));
-    }
     Command idempotent = id == null ? command : new Command.Idempotent(id, command, fence);
     Command sent =
         authContext == null ? idempotent : new Command.Authenticated(authContext, idempotent);
@@ -375,14 +341,9 @@ public final class ReplicatedStore implements KeyValueStore {
                         .begin());
   }
 
-  /** Lets each request but a stale read wait for a step. */
-  public void beforeRequests(Supplier<CompletableFuture<?>> step) {
-    base.beforeRequests = step;
-  }
-
   @Override
   public <R> CompletableFuture<R> execute(KvRequest<R> request) {
-    Supplier<CompletableFuture<?>> step = base.beforeRequests;
+    Supplier<CompletableFuture<?>> step = options.beforeRequests();
     return step == null
             || !base.open
             || (request instanceof KvRequest.Read<R> read
@@ -599,18 +560,13 @@ public final class ReplicatedStore implements KeyValueStore {
             && caller.rights().role() == Role.ADMIN);
   }
 
-  /** Sets what returns the other times of the store that a reader may mean by a time. */
-  public void interpretTimes(LongFunction<List<Long>> others) {
-    base.otherMeanings = others;
-  }
-
-  /** Sets what returns whether the node has the store's time yet. */
-  public void checkTime(BooleanSupplier isKnown) {
-    base.knowsTime = isKnown;
-  }
-
   private TimedReads timedReads() {
-    return new TimedReads(this, stateMachine, groupCommit, environment, base.otherMeanings);
+    return new TimedReads(
+        this,
+        stateMachine,
+        groupCommit,
+        environment,
+        StoreTime.of(environment.clock())::otherMeanings);
   }
 
   private CompletableFuture<HistoryReply> readHistory(KvRequest.History request) {

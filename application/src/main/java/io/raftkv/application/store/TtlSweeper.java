@@ -2,6 +2,7 @@ package io.raftkv.application.store;
 
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.clock.StoreClock;
+import io.raftkv.application.clock.StoreTime;
 import io.raftkv.application.log.GroupCommit;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
@@ -10,7 +11,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 
 /**
  * Proposes the removal of expired keys. A key is removed when the proposal is applied, never by a
@@ -28,7 +28,7 @@ public final class TtlSweeper {
   private final StateMachine stateMachine;
   private final GroupCommit groupCommit;
   private final DeadlineCorrection correction;
-  private volatile Supplier<StoreClock.Expiry> time;
+  private final StoreTime time;
   private final BooleanSupplier leads;
   private CompletableFuture<?> underWay = CompletableFuture.completedFuture(null);
 
@@ -45,13 +45,8 @@ public final class TtlSweeper {
     this.stateMachine = stateMachine;
     this.groupCommit = groupCommit;
     this.correction = new DeadlineCorrection(stateMachine, groupCommit);
-    this.time = () -> new StoreClock.Expiry(clock.millis());
+    this.time = StoreTime.of(clock);
     this.leads = leads;
-  }
-
-  /** Lets keys expire by a time that knows its own doubts, instead of by the clock. */
-  public void use(Supplier<StoreClock.Expiry> expiry) {
-    time = expiry;
   }
 
   /**
@@ -65,7 +60,7 @@ public final class TtlSweeper {
       correction.forget();
       return underWay;
     }
-    StoreClock.Expiry now = time.get();
+    StoreClock.Expiry now = time.expiry();
     boolean isLeader = leads.getAsBoolean();
     var _ = correction.note(now); // also while a proposal waits
     if (underWay.isDone()) {
@@ -89,7 +84,7 @@ public final class TtlSweeper {
         stateMachine
             .deadlines()
             .due(
-                correction.note(time.get()),
+                correction.note(time.expiry()),
                 KEYS_PER_COMMAND,
                 BYTES_PER_COMMAND,
                 stateMachine.ownership()::isFree);

@@ -89,7 +89,10 @@ final class Subscription {
     return new ChangeFilter.Position(nextRevision, offset);
   }
 
-  /** Moves the watch on to so many changes of a revision, unless it is further already. */
+  /**
+   * Sets the position of the watch, unless it is further already: the first {@code passed} changes
+   * of the revision are done.
+   */
   void advance(long revision, int passed) {
     if (revision > nextRevision || (revision == nextRevision && passed > offset)) {
       nextRevision = revision;

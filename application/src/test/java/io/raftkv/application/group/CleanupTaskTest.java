@@ -40,7 +40,7 @@ final class CleanupTaskTest {
     apply(new Command.GrantLease(1, 1_000));
     apply(new Command.Batch(IntStream.range(0, 30_000).mapToObj(CleanupTaskTest::leased).toList()));
     apply(new Command.RevokeLease(1));
-    CleanupTask task = new CleanupTask(machine, () -> ReplicatedState.of(machine), time);
+    CleanupTask task = new CleanupTask(machine, ReplicatedState.of(machine), time);
     for (int i = 0; i < 1_000; i++) {
       task.startIfDue();
     }

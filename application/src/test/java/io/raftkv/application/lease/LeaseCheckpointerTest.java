@@ -30,7 +30,7 @@ final class LeaseCheckpointerTest {
 
   @BeforeEach
   void grant() {
-    fixture.expirer.checkpointEvery(Duration.ofSeconds(1));
+    fixture.restart(Duration.ofSeconds(1), null);
     fixture.grant(7, 10_000);
   }
 
@@ -68,8 +68,8 @@ final class LeaseCheckpointerTest {
   @Test
   void aRenewalWaitsForOneCommandEvenAtALeaderWithoutCheckpoints() {
     fixture.pass(3_000);
-    fixture.expirer.checkpointEvery(Duration.ZERO);
     fixture.term++;
+    fixture.restart(Duration.ZERO, null);
     fixture.holdsLog = true;
     assertEquals(REPEAT, fixture.renew(7L));
     assertEquals(7_000, fixture.remaining(7), "the next leader would give no more");
@@ -178,7 +178,7 @@ final class LeaseCheckpointerTest {
       fixture.pass(random.nextInt(60));
       if (random.nextInt(150) == 0) {
         fixture.term++;
-        fixture.expirer.checkpointEvery(Duration.ofMillis(300L * random.nextInt(4)));
+        fixture.restart(Duration.ofMillis(300L * random.nextInt(4)), null);
       }
       advanceLog(random, inDoubt);
       for (int id = 1; id < promised.length; id++) {

@@ -18,6 +18,7 @@ import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
@@ -59,8 +60,11 @@ final class LeaseExpirerTest {
 
   @Test
   void aClockOfATestCountsItsJumpsForwardButNotBack() {
-    fixture.expirer.follow(
-        () -> Instant.ofEpochMilli(fixture.millis), () -> CompletableFuture.completedFuture(null));
+    fixture.restart(
+        Duration.ZERO,
+        new LeaseExpirer.TestClock(
+            () -> Instant.ofEpochMilli(fixture.millis),
+            () -> CompletableFuture.completedFuture(null)));
     fixture.grant(8, 3_600_001);
     fixture.millis -= 60_000;
     fixture.grant(7, 3_600_000);

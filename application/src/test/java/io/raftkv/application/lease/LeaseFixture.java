@@ -13,18 +13,21 @@ import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.StateMachine;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** A test node with a {@link LeaseExpirer}, whose time, log and leadership the test controls. */
 final class LeaseFixture implements LeaderTerm {
   static final long TICK_MILLIS = LeaseExpirer.PERIOD.toMillis();
 
-  final StateMachine machine;
-  final LeaseExpirer expirer;
+  private final ChangePublisher publisher = new ChangePublisher(ChangeListener.NONE);
+  final StateMachine machine = new StateMachine(new Retention(100, 1 << 20), publisher);
+  LeaseExpirer expirer;
 
   /** The commands that the clock has proposed, if the log holds them back. */
   final Queue<Held> held = new ArrayDeque<>();
@@ -38,9 +41,14 @@ final class LeaseFixture implements LeaderTerm {
   record Held(Command command, CompletableFuture<WriteReply> reply) {}
 
   LeaseFixture() {
-    ChangePublisher publisher = new ChangePublisher(ChangeListener.NONE);
-    machine = new StateMachine(new Retention(100, 1 << 20), publisher);
-    expirer = new LeaseExpirer(machine, this, this::propose, () -> millis * 1_000_000);
+    restart(Duration.ZERO, null);
+  }
+
+  /** Replaces the expirer by that of a node with other settings. */
+  void restart(Duration checkpointInterval, LeaseExpirer.@Nullable TestClock clock) {
+    expirer =
+        new LeaseExpirer(
+            machine, this, this::propose, () -> millis * 1_000_000, checkpointInterval, clock);
     publisher.onLeases(expirer);
     expirer.tick();
   }

@@ -31,6 +31,12 @@ public final class HeapStores {
       long quotaBytes,
       LeaseRenewer leases) {
     return new ReplicatedStore(
-        commit, gate, state, cache, environment, quotaBytes, leases, ValueLog.NONE);
+        commit,
+        gate,
+        state,
+        cache,
+        environment,
+        leases,
+        new StoreOptions(quotaBytes, ValueLog.NONE));
   }
 }

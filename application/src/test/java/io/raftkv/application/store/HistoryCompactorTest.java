@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.application.clock.StoreClock;
+import io.raftkv.application.clock.StoreTime;
 import io.raftkv.application.log.CommitOptions;
 import io.raftkv.application.log.GroupCommit;
 import io.raftkv.application.log.HeldLog;
@@ -24,7 +26,6 @@ import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.StateMachine;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -37,12 +38,24 @@ final class HistoryCompactorTest {
   private final HeldLog log = new HeldLog(2, false);
   private long seconds;
   private boolean leads = true;
+  private boolean isInDoubt;
   private HistoryCompactor compactor;
 
   @BeforeEach
   void start() {
     var _ = log.start(ReplicatedState.of(machine));
-    InstantSource clock = () -> Instant.ofEpochSecond(seconds);
+    StoreTime clock =
+        new StoreTime() {
+          @Override
+          public Instant instant() {
+            return Instant.ofEpochSecond(seconds);
+          }
+
+          @Override
+          public long horizon(Duration age) {
+            return isInDoubt ? StoreClock.UNKNOWN : StoreTime.super.horizon(age);
+          }
+        };
     CommitOptions options =
         new CommitOptions(true, 100, 1 << 20, Duration.ZERO, 100, 1 << 24, Duration.ofSeconds(5));
     compactor =
@@ -88,9 +101,9 @@ final class HistoryCompactorTest {
   void historyOfAnUncertainAgeStays() {
     write(10);
     seconds += 1_000_000;
-    compactor.useHorizon(_ -> -1);
+    isInDoubt = true;
     assertFalse(compacts());
-    compactor.useHorizon(age -> seconds * 1_000 - age.toMillis());
+    isInDoubt = false;
     assertTrue(compacts());
   }
 

@@ -109,9 +109,8 @@ final class StoredValuesTest {
             machine,
             new NoCache(),
             RealTime.environment(clock),
-            1L << 30,
             LeaseRenewer.NONE,
-            disk);
+            new StoreOptions(1L << 30, disk));
     store.open();
   }
 

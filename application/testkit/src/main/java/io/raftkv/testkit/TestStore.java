@@ -2,20 +2,23 @@ package io.raftkv.testkit;
 
 import io.raftkv.application.api.admin.StoreStatistics;
 import io.raftkv.application.api.kv.RangeDeletion;
+import io.raftkv.application.group.Group;
+import io.raftkv.application.group.GroupOptions;
+import io.raftkv.application.group.GroupPorts;
 import io.raftkv.application.lease.LeaseExpirer;
 import io.raftkv.application.log.CommitOptions;
 import io.raftkv.application.log.GroupCommit;
-import io.raftkv.application.log.ReadGate;
 import io.raftkv.application.port.PointReadCache;
 import io.raftkv.application.port.log.LeaderTerm;
 import io.raftkv.application.port.log.ReadBarrier;
 import io.raftkv.application.port.log.ReplicatedLog;
 import io.raftkv.application.port.log.ReplicatedState;
+import io.raftkv.application.port.log.Replication;
 import io.raftkv.application.port.log.ValueLog;
+import io.raftkv.application.standalone.StandaloneCluster;
+import io.raftkv.application.standalone.StandaloneReplication;
 import io.raftkv.application.store.ReplicatedStore;
-import io.raftkv.application.watch.ChangePublisher;
 import io.raftkv.application.watch.WatchHub;
-import io.raftkv.application.watch.WatchObserver;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
@@ -41,10 +44,7 @@ import org.jspecify.annotations.Nullable;
  * A store for tests: the real use cases and watches over a log that the test provides. Thread-safe.
  */
 public final class TestStore implements AutoCloseable {
-  private final StateMachine machine;
-  private final GroupCommit groupCommit;
-  private final ReplicatedStore store;
-  private final WatchHub watches;
+  private final Group group;
   private final AccessUseCases access;
   private final AccessUseCases open;
   private final ScheduledExecutorService thread =
@@ -74,56 +74,58 @@ public final class TestStore implements AutoCloseable {
       ReadBarrier barrier,
       Retention retention,
       InstantSource clock) {
-    ChangePublisher publisher = new ChangePublisher(new Uncached());
-    machine = new StateMachine(retention, publisher);
-    groupCommit =
-        new GroupCommit(
-            log.apply(ReplicatedState.of(machine)),
-            new CommitOptions(
-                true, 100, 1 << 20, Duration.ZERO, 100, 1 << 24, Duration.ofSeconds(5)),
-            clock,
-            System::nanoTime);
-    ReadGate gate = new ReadGate(barrier);
-    LeaseExpirer leaseExpirer =
-        new LeaseExpirer(machine, LeaderTerm.ALONE, groupCommit::submit, System::nanoTime);
-    publisher.onLeases(leaseExpirer);
-    long period = LeaseExpirer.PERIOD.toMillis();
-    var _ = thread.scheduleAtFixedRate(leaseExpirer::tick, period, period, TimeUnit.MILLISECONDS);
-    store =
-        new ReplicatedStore(
-            groupCommit,
-            gate,
-            machine,
-            new Uncached(),
+    CommitOptions commit =
+        new CommitOptions(true, 100, 1 << 20, Duration.ZERO, 100, 1 << 24, Duration.ofSeconds(5));
+    Function<ReplicatedState, Replication> replication =
+        state ->
+            new StandaloneReplication(
+                log.apply(state),
+                new StandaloneCluster(
+                    "test", "1", state::view, () -> null, () -> null, System::nanoTime),
+                barrier,
+                LeaderTerm.ALONE,
+                clock);
+    group =
+        new Group(
+            new GroupOptions(retention, commit, Long.MAX_VALUE),
+            new GroupPorts(replication, ValueLog.NONE, new Uncached()),
             RealTime.environment(clock),
-            Long.MAX_VALUE,
-            leaseExpirer,
-            ValueLog.NONE);
-    watches =
-        new WatchHub(machine, gate, store::isOpen, thread, WatchObserver.NONE, System::nanoTime);
-    publisher.onPublished(watches::published);
-    watches.start();
-    store.open();
-    access = new AccessUseCases(true, machine, groupCommit, store, gate, watches, clock);
-    open = new AccessUseCases(false, machine, groupCommit, store, gate, watches, clock);
+            thread);
+    long period = LeaseExpirer.PERIOD.toMillis();
+    var _ =
+        thread.scheduleAtFixedRate(
+            group.leaseExpirer()::tick, period, period, TimeUnit.MILLISECONDS);
+    group.open();
+    access = useCases(true, clock);
+    open = useCases(false, clock);
+  }
+
+  private AccessUseCases useCases(boolean always, InstantSource clock) {
+    return new AccessUseCases(
+        always, machine(), groupCommit(), store(), group.readGate(), watches(), clock);
   }
 
   public StateMachine machine() {
-    return machine;
+    return group.stateMachine();
   }
 
   public GroupCommit groupCommit() {
-    return groupCommit;
+    return group.commit();
+  }
+
+  /** Returns the log that the test has provided. */
+  public ReplicatedLog log() {
+    return group.replication().log();
   }
 
   /** Returns the key-value store without access control. */
   public ReplicatedStore store() {
-    return store;
+    return group.store();
   }
 
   /** Returns the watches without access control. */
   public WatchHub watches() {
-    return watches;
+    return group.watches();
   }
 
   /** Returns the use cases of access control that always needs credentials. */
@@ -142,7 +144,7 @@ public final class TestStore implements AutoCloseable {
 
   @Override
   public void close() {
-    watches.stop();
+    watches().stop();
     thread.shutdown();
   }
 
@@ -173,8 +175,8 @@ public final class TestStore implements AutoCloseable {
                 0,
                 Precondition.NONE));
       }
-      var _ = store.batch(puts, null).join();
+      var _ = store().batch(puts, null).join();
     }
-    var _ = store.deleteRange(new RangeDeletion(List.of(KeyRange.ALL), 3_000, 0), null).join();
+    var _ = store().deleteRange(new RangeDeletion(List.of(KeyRange.ALL), 3_000, 0), null).join();
   }
 }

@@ -28,7 +28,9 @@ public final class HistoryMeters {
         "age of the oldest state that an admin can read",
         () -> {
           HistoryReach reach = ShardedStatistics.historyReach(groups);
-          return reach.isKnown() ? Math.max(0, groups.clusterMillis() - reach.millis()) / 1e3 : 0;
+          return reach.isKnown()
+              ? Math.max(0, groups.cluster().reachedMillis() - reach.millis()) / 1e3
+              : 0;
         });
   }
 

@@ -8,16 +8,10 @@ import io.raftkv.bootstrap.metrics.MeteredStore.Status;
 import io.raftkv.domain.key.KeyRanges;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** Leases whose operations are counted and timed with those of their store. */
-final class MeteredLeases implements Leases {
-  private final Leases leases;
-  private final MeteredStore meters;
-
-  MeteredLeases(Leases leases, MeteredStore meters) {
-    this.leases = leases;
-    this.meters = meters;
-  }
+record MeteredLeases(Leases leases, MeteredStore meters) implements Leases {
 
   private static <T> Status status(LeaseReply<T> reply) {
     return switch (reply) {
@@ -28,35 +22,27 @@ final class MeteredLeases implements Leases {
 
   @Override
   public CompletableFuture<LeaseReply<Held>> grant(Duration timeToLive, long id) {
-    long start = System.nanoTime();
-    return meters.metered(
-        Operation.LEASE_GRANT, MeteredLeases::status, leases.grant(timeToLive, id), start);
+    return metered(Operation.LEASE_GRANT, () -> leases.grant(timeToLive, id));
   }
 
   @Override
   public CompletableFuture<LeaseReply<Held>> renew(long id) {
-    long start = System.nanoTime();
-    return meters.metered(Operation.LEASE_RENEW, MeteredLeases::status, leases.renew(id), start);
+    return metered(Operation.LEASE_RENEW, () -> leases.renew(id));
   }
 
   @Override
   public CompletableFuture<LeaseReply<Ended>> revoke(long id) {
-    long start = System.nanoTime();
-    return meters.metered(Operation.LEASE_REVOKE, MeteredLeases::status, leases.revoke(id), start);
+    return metered(Operation.LEASE_REVOKE, () -> leases.revoke(id));
   }
 
   @Override
   public CompletableFuture<LeaseReply<LeaseDetails>> show(long id, int keysAtMost) {
-    long start = System.nanoTime();
-    return meters.metered(
-        Operation.LEASE_GET, MeteredLeases::status, leases.show(id, keysAtMost), start);
+    return metered(Operation.LEASE_GET, () -> leases.show(id, keysAtMost));
   }
 
   @Override
   public CompletableFuture<LeaseReply<Page>> list(long after, int limit) {
-    long start = System.nanoTime();
-    return meters.metered(
-        Operation.LEASE_LIST, MeteredLeases::status, leases.list(after, limit), start);
+    return metered(Operation.LEASE_LIST, () -> leases.list(after, limit));
   }
 
   @Override
@@ -67,5 +53,11 @@ final class MeteredLeases implements Leases {
   @Override
   public CompletableFuture<LeaseReply<Boolean>> hasOnly(long id, KeyRanges keys) {
     return leases.hasOnly(id, keys); // not metered, because it is a part of other requests
+  }
+
+  private <T> CompletableFuture<LeaseReply<T>> metered(
+      Operation operation, Supplier<CompletableFuture<LeaseReply<T>>> call) {
+    long start = System.nanoTime();
+    return meters.metered(operation, MeteredLeases::status, call.get(), start);
   }
 }

@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.metrics;
 
+import dagger.Lazy;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.application.api.admin.Shards;
 import io.raftkv.application.group.Group;
@@ -26,7 +27,7 @@ public final class ShardMonitor {
   ShardMonitor(
       ReplicaHost groups,
       Shards shards,
-      ShardedStores stores,
+      Lazy<ShardedStores> stores,
       MeterRegistry registry,
       Configuration configuration) {
     this.groups = groups;
@@ -34,7 +35,7 @@ public final class ShardMonitor {
     this.register =
         () -> {
           ShardMeters created = new ShardMeters(registry, configuration.value(Settings.NODE_ID));
-          created.bind(groups.shardClient(), stores.transactions());
+          created.bind(groups.shardClient(), stores.get().transactions());
           created.bindMissing(this::listIfKnown);
           return created;
         };
@@ -62,7 +63,7 @@ public final class ShardMonitor {
 
   /** Returns no group while the log is replayed and has no shard: that may be long ago. */
   private List<Shards.View> listIfKnown() {
-    boolean hasCaughtUp = groups.first().readGate().hasCaughtUp();
+    boolean hasCaughtUp = groups.cluster().readGate().hasCaughtUp();
     List<Shards.View> all = shards.recentList();
     return hasCaughtUp || all.size() > 1 ? all : List.of();
   }

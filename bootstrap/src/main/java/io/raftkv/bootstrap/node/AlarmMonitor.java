@@ -166,14 +166,14 @@ final class AlarmMonitor {
     DiskMeters disk = room;
     StoreStatistics statistics = ShardedStatistics.of(groups);
     long freeBytes = disk == null ? -1 : disk.freeBytes();
-    if (groups.first().store().isOpen()) { // while the log is replayed, the size is one of the past
+    if (groups.cluster().isOpen()) { // while the log is replayed, the size is one of the past
       rules.store(
           statistics,
           ShardedStatistics.refusedForRoom(groups),
           budget.cure(heap, statistics.memoryBytes(), statistics.heap().bytes()));
     }
     rules.disk(freeBytes, disk == null || freeBytes < 0 ? -1 : disk.sizeBytes());
-    rules.diskFull(groups.first().isDiskFull());
+    rules.diskFull(groups.cluster().isDiskFull());
     rules.connections(connections.alarm());
     tls.expiry().ifPresent(end -> rules.certificate(end.what(), end.at(), clock.instant()));
     rules.masterKey(encryption.problem());
@@ -248,7 +248,7 @@ final class AlarmMonitor {
   }
 
   private long knownMillis() {
-    StandbyState standby = groups.first().stateMachine().role().state();
+    StandbyState standby = groups.cluster().role().state();
     return standby != null && standby.isStandby() ? standby.completeMillis() : Long.MAX_VALUE;
   }
 

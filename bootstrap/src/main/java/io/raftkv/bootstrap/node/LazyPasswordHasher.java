@@ -3,7 +3,7 @@ package io.raftkv.bootstrap.node;
 import io.raftkv.application.port.auth.Passwords;
 import io.raftkv.bootstrap.access.BcryptPasswords;
 import io.raftkv.bootstrap.config.Configuration;
-import io.raftkv.bootstrap.config.EtcdSettings;
+import io.raftkv.bootstrap.config.Settings;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +17,7 @@ public final class LazyPasswordHasher implements Passwords, AutoCloseable {
 
   @Inject
   LazyPasswordHasher(Configuration configuration) {
-    cost = Math.toIntExact(configuration.value(EtcdSettings.BCRYPT_COST));
+    cost = Math.toIntExact(configuration.value(Settings.BCRYPT_COST));
   }
 
   private synchronized BcryptPasswords passwords() {

@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.node;
 
+import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.application.api.admin.Leadership;
 import io.raftkv.application.api.admin.NodeStatus;
 import io.raftkv.application.group.Group;
@@ -11,6 +12,8 @@ import io.raftkv.application.shard.host.ReplicaHost;
 import io.raftkv.bootstrap.audit.AuditTrail;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.core.NodeThreads;
+import io.raftkv.bootstrap.startup.HeapGuard;
 import io.raftkv.bootstrap.startup.StartListener;
 import io.raftkv.bootstrap.startup.StartupErrors;
 import io.raftkv.bootstrap.tools.server.LocalServer;
@@ -40,7 +43,11 @@ public final class Node implements LocalServer {
   private final NodeEncryption encryption;
   private final NodeValues values;
   private final Group group;
-  private final GroupFactory groups;
+  private final DataDirectory directory;
+  private final GroupLogs logs;
+  private final Peers peers;
+  private final HeapGuard heapGuard;
+  private final NodeThreads threads;
   private final ReplicaHost shards;
   private final NodeState status;
   private final Readiness readiness;
@@ -68,7 +75,11 @@ public final class Node implements LocalServer {
       NodeEncryption encryption,
       NodeValues values,
       Group group,
-      GroupFactory groups,
+      DataDirectory directory,
+      GroupLogs logs,
+      Peers peers,
+      HeapGuard heapGuard,
+      NodeThreads threads,
       ReplicaHost shards,
       NodeState status,
       Readiness readiness,
@@ -84,7 +95,11 @@ public final class Node implements LocalServer {
     this.encryption = encryption;
     this.values = values;
     this.group = group;
-    this.groups = groups;
+    this.directory = directory;
+    this.logs = logs;
+    this.peers = peers;
+    this.heapGuard = heapGuard;
+    this.threads = threads;
     this.shards = shards;
     this.status = status;
     this.readiness = readiness;
@@ -96,7 +111,7 @@ public final class Node implements LocalServer {
 
   /** Watches the heap until the node is ready. Call this before {@link #start}. */
   public void guardHeap(StartListener listener) {
-    groups.heapGuard().arm(listener);
+    heapGuard.arm(listener);
   }
 
   /**
@@ -113,7 +128,7 @@ public final class Node implements LocalServer {
   /** Works as {@link #start()}, and adds the advice if the log or its cluster refuses the node. */
   public @Nullable String start(@Nullable String advice) {
     long began = System.nanoTime();
-    String unfit = groups.rejectionReason();
+    String unfit = StartRules.rejectionReason(configuration, directory);
     if (unfit != null) {
       return unfit;
     }
@@ -131,13 +146,13 @@ public final class Node implements LocalServer {
       return failure;
     }
     try {
-      if (!groups.awaitEndOfEtcd(this::isStopping)) {
+      if (!peers.awaitEndOfEtcd(this::isStopping)) {
         return null;
       }
       StaleSocket.removeOfPeers(configuration);
       String unreadable =
           encryption.prepare(
-              ownsJvm, snapshot -> withAdvice(groups.membershipRejectionReason(snapshot), advice));
+              ownsJvm, snapshot -> withAdvice(logs.membershipRejectionReason(snapshot), advice));
       if (unreadable != null) {
         return unreadable;
       }
@@ -149,9 +164,12 @@ public final class Node implements LocalServer {
           yield withAdvice(reason, advice);
         }
         case LogStart.Ready ready -> {
-          encryption.started(!configuration.value(Settings.RAFT_ENABLED));
+          boolean isAlone = !configuration.value(Settings.RAFT_ENABLED);
+          encryption.started(isAlone);
           values.started();
-          groups.started();
+          if (isAlone) {
+            StartRules.markLog(directory);
+          }
           security.save();
           tasks.prepare();
           serve(ready, began);
@@ -185,7 +203,7 @@ public final class Node implements LocalServer {
       String failure = endpoints.open();
       listening = failure == null;
       if (listening) {
-        tasks.startMonitors(ownsJvm, groups.heapGuard());
+        tasks.startMonitors(ownsJvm, heapGuard);
       }
       return failure;
     }
@@ -195,8 +213,7 @@ public final class Node implements LocalServer {
   private void serve(LogStart.Ready ready, long began) {
     synchronized (gate) {
       if (!stopping && listening) {
-        group.store().open();
-        group.watches().start();
+        group.open();
         tasks.serve();
         readiness.enter(Phase.SERVING);
         startupLog.log(ready, (System.nanoTime() - began) / 1_000_000);
@@ -279,7 +296,7 @@ public final class Node implements LocalServer {
    */
   public void abort() {
     beginStop();
-    groups.disconnect();
+    peers.disconnect();
     try {
       endpoints.abort();
       stopWatches();
@@ -306,7 +323,8 @@ public final class Node implements LocalServer {
     tasks.stop();
     passwords.close();
     shards.stop();
-    groups.close();
+    threads.watching().shutdown();
+    peers.disconnect();
     meters.close();
     audit.close();
     LOG.info("RaftKV stopped");

@@ -2,13 +2,19 @@ package io.raftkv.bootstrap.node;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.application.api.admin.NodeCondition;
+import io.raftkv.application.api.admin.Standby;
+import io.raftkv.application.batching.WriteTurns;
+import io.raftkv.application.fairness.Fairness;
 import io.raftkv.application.health.AlarmCode;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.core.NodeOptions;
 import io.raftkv.bootstrap.logging.LogSetup;
+import io.raftkv.bootstrap.metrics.AdmissionMeters;
 import io.raftkv.bootstrap.metrics.JvmMeters;
 import io.raftkv.bootstrap.metrics.Series;
+import io.raftkv.bootstrap.metrics.StandbyGauges;
 import io.raftkv.bootstrap.tls.NodeCertificates;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -22,11 +28,23 @@ final class NodeMeters implements AutoCloseable {
   private final Configuration configuration;
   private final NodeState status;
   private final NodeCertificates tls;
+  private final Standby standby;
+  private final Fairness fairness;
+  private final WriteTurns turns;
   private @Nullable JvmMeters jvm; // guarded by this
 
   @Inject
   NodeMeters(
-      MeterRegistry registry, Configuration configuration, NodeState status, NodeCertificates tls) {
+      MeterRegistry registry,
+      Configuration configuration,
+      NodeState status,
+      NodeCertificates tls,
+      Standby standby,
+      Fairness fairness,
+      NodeOptions options) {
+    this.standby = standby;
+    this.fairness = fairness;
+    this.turns = options.first().commit().turns();
     this.series = new Series(registry);
     this.configuration = configuration;
     this.status = status;
@@ -36,6 +54,8 @@ final class NodeMeters implements AutoCloseable {
   synchronized void bind() {
     bindStore();
     bindHealth();
+    StandbyGauges.bind(series.registry(), standby);
+    AdmissionMeters.bind(series.registry(), fairness, turns::isBusy);
     // Other nodes know the node by this name, but Prometheus by its address.
     series.gauge(
         "raftkv_node_info",

@@ -16,12 +16,10 @@ import io.raftkv.application.port.log.Replication;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.application.shard.host.ReplicaHost;
 import io.raftkv.application.shard.routing.ShardedStatistics;
-import io.raftkv.application.store.ReplicatedStore;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.EtcdSettings;
 import io.raftkv.bootstrap.config.HostPort;
 import io.raftkv.bootstrap.limits.ConnectionMonitor;
-import io.raftkv.domain.state.StateMachine;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.util.Objects;
@@ -34,7 +32,6 @@ public final class NodeState implements NodeStatusProvider {
   private static final String CLUSTER = "cluster";
 
   private final Configuration configuration;
-  private final ReplicatedStore store;
   private final ReplicaHost shards;
   private final Replication replication;
   private final AdvertisedHosts hosts;
@@ -51,22 +48,19 @@ public final class NodeState implements NodeStatusProvider {
   @Inject
   NodeState(
       Configuration configuration,
-      ReplicatedStore store,
       ReplicaHost shards,
       Replication replication,
       AdvertisedHosts hosts,
-      ReadGate readGate,
       Readiness readiness,
       ConnectionMonitor connections,
       LatestCondition condition,
       SecurityGuard security,
       MemberSecurity members) {
     this.configuration = configuration;
-    this.store = store;
     this.shards = shards;
     this.replication = replication;
     this.hosts = hosts;
-    this.readGate = readGate;
+    this.readGate = shards.cluster().readGate();
     this.readiness = readiness;
     this.connections = connections;
     this.condition = condition;
@@ -145,7 +139,7 @@ public final class NodeState implements NodeStatusProvider {
 
   @Override
   public long revision() {
-    return store.revision();
+    return shards.cluster().view().revision();
   }
 
   @Override
@@ -180,8 +174,7 @@ public final class NodeState implements NodeStatusProvider {
 
   @Override
   public LocalState localState() {
-    StateMachine machine = shards.first().stateMachine();
-    return new LocalState(machine.leases().all(), machine.authState());
+    return new LocalState(shards.cluster().leases().all(), shards.cluster().auth());
   }
 
   @Override
@@ -193,7 +186,7 @@ public final class NodeState implements NodeStatusProvider {
 
   @Override
   public long compactedRevision() {
-    return shards.first().stateMachine().compacted();
+    return shards.cluster().compacted();
   }
 
   @Override

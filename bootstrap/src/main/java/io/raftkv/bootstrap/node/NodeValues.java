@@ -79,7 +79,7 @@ public final class NodeValues implements StoredValues {
     return budget.isOnDisk();
   }
 
-  StoreBudget budget() {
+  public StoreBudget budget() {
     return budget;
   }
 
@@ -137,7 +137,7 @@ public final class NodeValues implements StoredValues {
   }
 
   /** Returns the part of the store's size that may lie in the heap. */
-  long heapQuotaBytes() {
+  public long heapQuotaBytes() {
     return hasFiles() ? budget.heapQuotaBytes() : Long.MAX_VALUE;
   }
 

@@ -80,7 +80,10 @@ public record PeerOptions(Configuration configuration, NodeCertificates tls, Hea
             (int) heap.limit(Buffer.TRANSFERS)));
   }
 
-  /** Returns the probe for running etcds. etcd counts with any certificate, so all are trusted. */
+  /**
+   * Returns the probe that finds running etcds. It trusts all certificates, because an etcd with a
+   * wrong one runs, too.
+   */
   EtcdProbe probe() {
     return new EtcdProbe(
         tls.peers().map(NodeTls::trustAllContext).orElse(null),

@@ -11,8 +11,10 @@ import io.raftkv.application.node.NodeTasks;
 import io.raftkv.application.node.PeriodicTask;
 import io.raftkv.application.node.ShardMaintenance;
 import io.raftkv.application.node.TaskThread;
+import io.raftkv.application.port.log.Replication;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.core.NodeDisks;
 import io.raftkv.bootstrap.health.DiskMonitor;
 import io.raftkv.bootstrap.health.HeapTrimmer;
 import io.raftkv.bootstrap.join.JoinClient;
@@ -65,6 +67,7 @@ final class PeriodicTasks {
   private final AlarmMonitor alarms;
   private final DiskMonitor disk;
   private final DiskProbe dataDisk;
+  private final Replication first;
   private final Endpoints endpoints;
   private final NodeCertificates tls;
   private final NodeEncryption encryption;
@@ -85,7 +88,8 @@ final class PeriodicTasks {
       HealthMonitor health,
       AlarmMonitor alarms,
       DiskMonitor disk,
-      DiskProbe dataDisk,
+      NodeDisks disks,
+      Replication first,
       Endpoints endpoints,
       NodeCertificates tls,
       NodeEncryption encryption,
@@ -100,7 +104,8 @@ final class PeriodicTasks {
     this.health = health;
     this.alarms = alarms;
     this.disk = disk;
-    this.dataDisk = dataDisk;
+    this.dataDisk = disks.data();
+    this.first = first;
     this.endpoints = endpoints;
     this.tls = tls;
     this.encryption = encryption;
@@ -158,8 +163,7 @@ final class PeriodicTasks {
       startValueTasks();
     }
     if (!configuration.value(Settings.JOIN_ADDR).isEmpty()) {
-      JoinClient request =
-          JoinClient.of(tasks.host().first().replication(), configuration, tls.clients());
+      JoinClient request = JoinClient.of(first, configuration, tls.clients());
       every(
           JOIN,
           () -> {
@@ -188,7 +192,7 @@ final class PeriodicTasks {
   }
 
   private void checkSecurity() {
-    if (tasks.host().first().readGate().hasCaughtUp()) {
+    if (tasks.host().cluster().readGate().hasCaughtUp()) {
       security.tick(tasks.standbyAuth()::requiresCredentials);
     }
   }

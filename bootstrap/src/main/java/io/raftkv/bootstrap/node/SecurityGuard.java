@@ -2,6 +2,7 @@ package io.raftkv.bootstrap.node;
 
 import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.adapters.storage.directory.MarkerFile;
+import io.raftkv.application.cluster.ClusterState;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.HostPort;
 import io.raftkv.bootstrap.config.SecuritySettings;
@@ -10,7 +11,6 @@ import io.raftkv.bootstrap.problem.IoReason;
 import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.standby.StandbyState;
-import io.raftkv.domain.state.StateMachine;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.io.IOException;
@@ -40,7 +40,7 @@ public final class SecurityGuard {
   private static final List<String> NEW_FOLDER = List.of(UNDECIDED, MemberSecurity.PENDING);
 
   private final Configuration configuration;
-  private final StateMachine state;
+  private final ClusterState state;
   private final MemberSecurity members;
   private final Path folder;
   private volatile List<String> stored;
@@ -57,7 +57,7 @@ public final class SecurityGuard {
   SecurityGuard(
       Configuration configuration,
       DataDirectory found,
-      StateMachine state,
+      ClusterState state,
       MemberSecurity members) {
     this.members = members;
     this.configuration = configuration;
@@ -101,7 +101,7 @@ public final class SecurityGuard {
 
   /** Returns whether callers need credentials, although {@code auth.enabled} is not set. */
   public boolean requiresCredentials() {
-    if (isUndecided && !isClosed && !isStandby() && hasConfiguredAdmin(state.authState())) {
+    if (isUndecided && !isClosed && !isStandby() && hasConfiguredAdmin(state.auth())) {
       isClosed = true;
       LOG.warn(
           "auth.enabled is not set, but this store has had access control, so this node requires credentials;"
@@ -143,9 +143,9 @@ public final class SecurityGuard {
    * others switch access control on.
    */
   private boolean isOpen(BooleanSupplier isPrimaryClosed) {
-    boolean isUsed = state.view().revision() > 0 || !state.ownership().map().live().isEmpty();
+    boolean isUsed = state.view().revision() > 0 || !state.map().live().isEmpty();
     return isStandby()
-        ? hasConfiguredAdmin(state.authState()) && !isPrimaryClosed.getAsBoolean()
+        ? hasConfiguredAdmin(state.auth()) && !isPrimaryClosed.getAsBoolean()
         : isUsed && !requiresCredentials();
   }
 

@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** The files of this node's shards. Each shard has a folder for snapshots and one for its log. */
-record ShardFolders(Path dataFolder, Path raftFolder) implements ReplicaFiles {
+public record ShardFolders(Path dataFolder, Path raftFolder) implements ReplicaFiles {
 
   /** The suffix of a folder whose deletion has begun. */
   private static final String REMOVED = ".removed";

@@ -100,7 +100,7 @@ final class StartupLog {
     }
     // Log collectors have no use for the line, but people who read text do.
     if (configuration.value(Settings.LOG_FORMAT).equals("text")
-        && configuration.value(EtcdSettings.ENABLE_HTTP)
+        && configuration.value(Settings.ENABLE_HTTP)
         && configuration.value(Settings.UI_ENABLED)) {
       LOG.info(
           "The web console is at {}://{}/ui",
@@ -112,7 +112,7 @@ final class StartupLog {
   /** Returns the ports that have all interfaces by default, while another one has a single host. */
   static List<Setting<HostPort>> forgottenAddresses(Configuration configuration) {
     List<Setting<HostPort>> served = new ArrayList<>();
-    if (configuration.value(EtcdSettings.ENABLE_HTTP)) {
+    if (configuration.value(Settings.ENABLE_HTTP)) {
       served.add(Settings.HTTP_ADDR);
     }
     if (configuration.value(Settings.ENABLE_GRPC)) {

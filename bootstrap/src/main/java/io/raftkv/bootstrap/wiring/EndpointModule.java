@@ -1,6 +1,5 @@
 package io.raftkv.bootstrap.wiring;
 
-import dagger.Binds;
 import dagger.Module;
 import dagger.Provides;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -24,19 +23,15 @@ import io.raftkv.application.api.admin.DebugArchives;
 import io.raftkv.application.api.admin.Shards;
 import io.raftkv.application.api.admin.Snapshots;
 import io.raftkv.application.api.admin.Standby;
-import io.raftkv.application.api.auth.AccessControl;
 import io.raftkv.application.api.auth.Accounts;
 import io.raftkv.application.api.auth.Roles;
 import io.raftkv.application.api.auth.Sessions;
 import io.raftkv.application.budget.ByteBudget;
 import io.raftkv.application.budget.ResponseBudget;
-import io.raftkv.application.fairness.Fairness;
+import io.raftkv.application.cluster.ClusterState;
 import io.raftkv.application.load.LoadAccount;
 import io.raftkv.application.port.Environment;
-import io.raftkv.application.port.auth.RateLimiter;
-import io.raftkv.application.shard.host.ReplicaHost;
-import io.raftkv.application.shard.routing.ShardClient;
-import io.raftkv.application.store.ReplicatedStore;
+import io.raftkv.application.shard.rpc.ShardTransport;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.ConnectionBudget;
 import io.raftkv.bootstrap.config.EtcdSettings;
@@ -47,21 +42,17 @@ import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.TlsSettings;
 import io.raftkv.bootstrap.config.TransitionSettings;
+import io.raftkv.bootstrap.core.NodeOptions;
 import io.raftkv.bootstrap.debug.ClusterArchives;
 import io.raftkv.bootstrap.debug.NodeReport;
 import io.raftkv.bootstrap.debug.StatusFile;
 import io.raftkv.bootstrap.limits.ConnectionMonitor;
-import io.raftkv.bootstrap.metrics.EtcdMeters;
-import io.raftkv.bootstrap.metrics.MeteredStore;
-import io.raftkv.bootstrap.metrics.MetricsRegistry;
 import io.raftkv.bootstrap.metrics.ResponseMeters;
 import io.raftkv.bootstrap.node.AdvertisedHosts;
-import io.raftkv.bootstrap.node.GroupFactory;
-import io.raftkv.bootstrap.node.MemberSecurity;
 import io.raftkv.bootstrap.node.NodeState;
 import io.raftkv.bootstrap.node.NodeValues;
+import io.raftkv.bootstrap.node.Peers;
 import io.raftkv.bootstrap.node.SecurityGuard;
-import io.raftkv.bootstrap.tls.NodeCertificates;
 import io.raftkv.bootstrap.tls.NodeTls;
 import jakarta.inject.Singleton;
 import java.net.InetAddress;
@@ -74,39 +65,18 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The wiring of HTTP, gRPC, TLS and metrics. */
+/** The wiring of the APIs: HTTP, gRPC and etcd's. */
 @Module
 interface EndpointModule {
   /** The time after which a request is logged as slow. Only transfers of all data take longer. */
   Duration SLOW = Duration.ofSeconds(1);
 
-  /** Binds the registry's general type: only HTTP needs to know that it is Prometheus's. */
-  @Binds
-  MeterRegistry registry(PrometheusMeterRegistry prometheus);
-
-  @Provides
-  @Singleton
-  static PrometheusMeterRegistry prometheus() {
-    return MetricsRegistry.registry();
-  }
-
-  @Provides
-  @Singleton
-  static MeteredStore store(ReplicatedStore store, MeterRegistry registry, EtcdMeters etcd) {
-    MeteredStore metered = new MeteredStore(store, registry);
-    etcd.bind(metered);
-    return metered;
-  }
-
   @Provides
   @Singleton
   static UseCases useCases(
-      AccessControl access,
-      RateLimiter limiter,
-      Fairness fairness,
+      AdmissionControl admission,
       SlowRequests slow,
       ClusterLoad load,
-      MemberSecurity members,
       Sessions sessions,
       Accounts accounts,
       Roles roles,
@@ -125,7 +95,7 @@ interface EndpointModule {
       Environment environment) {
     responseBudget.borrowFrom(() -> node.statistics().heap().unusedBytes());
     return new UseCases(
-        new AdmissionControl(access, limiter, environment.scheduler(), members, fairness),
+        admission,
         sessions,
         accounts,
         roles,
@@ -161,15 +131,13 @@ interface EndpointModule {
   }
 
   @Provides
-  @Singleton
-  static LoadAccount loadAccount() {
-    return new LoadAccount(System::nanoTime);
-  }
-
-  @Provides
-  static ClusterLoad clusterLoad(LoadAccount account, SlowRequests slow, ReplicaHost groups) {
-    ShardClient peers = groups.shardClient();
-    return new ClusterLoad(peers.nodeId(), account, slow, groups::members, peers.transport());
+  static ClusterLoad clusterLoad(
+      LoadAccount account,
+      SlowRequests slow,
+      NodeOptions options,
+      ClusterState cluster,
+      ShardTransport peers) {
+    return new ClusterLoad(options.host().nodeId(), account, slow, cluster::members, peers);
   }
 
   @Provides
@@ -180,10 +148,10 @@ interface EndpointModule {
       Cluster cluster,
       Shards shards,
       PrometheusMeterRegistry prometheus,
-      GroupFactory groups) {
+      Peers network) {
     NodeReport own =
         new NodeReport(configuration, new StatusFile(node, cluster, shards), prometheus);
-    PeerDebugTransport peers = groups.debugTransport();
+    PeerDebugTransport peers = network.debugTransport();
     if (peers != null) {
       peers.serve(own::collect);
     }
@@ -209,6 +177,15 @@ interface EndpointModule {
     return security::narrow;
   }
 
+  @Provides
+  static EdgeOptions edge(Configuration configuration) {
+    return new EdgeOptions(
+        configuration.value(Settings.TRUSTED_PROXIES),
+        configuration.value(Settings.CORS_ORIGINS),
+        configuration.value(Settings.STRICT_TRANSPORT),
+        configuration.value(Settings.UI_ENABLED));
+  }
+
   /** Provides the options of HTTP; empty if HTTP is disabled. */
   @Provides
   static Optional<HttpOptions> httpOptions(
@@ -217,7 +194,7 @@ interface EndpointModule {
       EdgeOptions edge,
       UnaryOperator<HostPort> narrow,
       Optional<NodeTls> tls) {
-    if (!configuration.value(EtcdSettings.ENABLE_HTTP)) {
+    if (!configuration.value(Settings.ENABLE_HTTP)) {
       return Optional.empty();
     }
     HostPort address = narrow.apply(configuration.value(Settings.HTTP_ADDR));
@@ -348,18 +325,6 @@ interface EndpointModule {
                     TlsSettings.protocols(configuration),
                     TlsSettings.cipherSuites(configuration)))
         .orElse(null);
-  }
-
-  @Provides
-  @Singleton
-  static NodeCertificates certificates(Configuration configuration, InstantSource clock) {
-    return NodeCertificates.of(configuration, clock);
-  }
-
-  /** Provides the TLS for clients; empty if it is disabled. */
-  @Provides
-  static Optional<NodeTls> tls(NodeCertificates certificates) {
-    return certificates.clients();
   }
 
   private static @Nullable String clusterToken(Configuration configuration) {

@@ -4,6 +4,7 @@ import dagger.BindsInstance;
 import dagger.Component;
 import io.raftkv.application.api.auth.Credentials;
 import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.core.CoreModule;
 import io.raftkv.bootstrap.node.Adapters;
 import io.raftkv.bootstrap.node.Node;
 import io.raftkv.bootstrap.time.NodeClock;
@@ -12,20 +13,18 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 
-/** The object graph of a node. */
+/** The object graph of a server: the core modules, and those of a real machine. */
 @Singleton
 @Component(
     modules = {
+      CoreModule.class,
+      OptionsModule.class,
+      MachineModule.class,
       StorageModule.class,
-      GroupModule.class,
-      ShardModule.class,
-      HealthModule.class,
-      BackupModule.class,
-      StandbyModule.class,
-      AccessModule.class,
-      TaskModule.class,
-      EndpointModule.class,
-      EdgeModule.class
+      SecurityModule.class,
+      SitesModule.class,
+      MetersModule.class,
+      EndpointModule.class
     })
 public interface NodeComponent {
   /**

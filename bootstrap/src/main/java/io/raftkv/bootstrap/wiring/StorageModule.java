@@ -1,29 +1,36 @@
 package io.raftkv.bootstrap.wiring;
 
+import dagger.Binds;
 import dagger.Module;
 import dagger.Provides;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.raftkv.adapters.storage.cache.CaffeinePointReadCache;
-import io.raftkv.adapters.storage.cache.NoPointReadCache;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.directory.DataDirectory;
-import io.raftkv.application.load.LoadAccount;
-import io.raftkv.application.port.PointReadCache;
+import io.raftkv.adapters.storage.member.TemporarySnapshots;
+import io.raftkv.application.health.DiskProbe;
+import io.raftkv.application.node.ErasureState;
+import io.raftkv.application.port.backup.StateExport;
+import io.raftkv.application.shard.host.ReplicaFiles;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.core.GroupAdapters;
+import io.raftkv.bootstrap.core.NodeDisks;
 import io.raftkv.bootstrap.health.DiskLatency;
 import io.raftkv.bootstrap.health.DiskMonitor;
-import io.raftkv.bootstrap.metrics.EtcdMeters;
-import io.raftkv.bootstrap.metrics.WalMeters;
+import io.raftkv.bootstrap.health.FolderSync;
+import io.raftkv.bootstrap.node.GroupLogs;
 import io.raftkv.bootstrap.node.NodeEncryption;
+import io.raftkv.bootstrap.node.NodeValues;
+import io.raftkv.bootstrap.node.ShardFolders;
+import io.raftkv.bootstrap.startup.HeapGuard;
 import io.raftkv.bootstrap.startup.StartupErrors;
 import jakarta.inject.Singleton;
 import java.nio.file.Path;
 
-/** The wiring of storage: its keys, the disk monitor, and the cache in memory. */
+/**
+ * The wiring of storage: the logs and files of the groups, their keys, and the checks of the disks.
+ */
 @Module
-final class StorageModule {
-  private StorageModule() {}
+interface StorageModule {
 
   /** Provides the data folder as it was before this start. */
   @Provides
@@ -53,20 +60,38 @@ final class StorageModule {
     return new DiskMonitor(disk, configuration.logFolder(), configuration.slowSync());
   }
 
-  /** Provides the metrics of log and snapshots. In a cluster the log is that of Ratis. */
   @Provides
   @Singleton
-  static WalMeters meters(
-      MeterRegistry registry, DiskLatency disk, EtcdMeters etcd, LoadAccount account) {
-    return new WalMeters(registry, etcd.syncs(account.log().syncs(disk)));
+  static NodeDisks disks(Configuration configuration, DiskLatency log) {
+    Path folder = configuration.value(Settings.DATA_DIR).resolve(DataDirectory.SNAPSHOTS);
+    return new NodeDisks(
+        log::isWriting, log::writes, new DiskProbe(folder.toString(), new FolderSync(folder)));
   }
 
   @Provides
   @Singleton
-  static PointReadCache cache(Configuration configuration) {
-    return configuration.value(Settings.CACHE_ENABLED)
-        ? new CaffeinePointReadCache(
-            configuration.value(Settings.CACHE_MAX_SIZE), configuration.value(Settings.CACHE_TTL))
-        : new NoPointReadCache();
+  static HeapGuard heapGuard(Configuration configuration, NodeValues values) {
+    return new HeapGuard(configuration, values.hasFiles());
+  }
+
+  @Binds
+  GroupAdapters groups(GroupLogs logs);
+
+  @Binds
+  ReplicaFiles replicaFiles(ShardFolders folders);
+
+  @Provides
+  static ShardFolders folders(Configuration configuration) {
+    return new ShardFolders(configuration.value(Settings.DATA_DIR), configuration.raftFolder());
+  }
+
+  @Provides
+  static StateExport export(Configuration configuration, DataKeys keys) {
+    return new TemporarySnapshots(configuration.value(Settings.DATA_DIR), keys);
+  }
+
+  @Provides
+  static ErasureState erasures(NodeValues values) {
+    return values.erasures();
   }
 }

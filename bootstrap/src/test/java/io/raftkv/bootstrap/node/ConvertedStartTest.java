@@ -86,15 +86,15 @@ final class ConvertedStartTest {
                 .with(Settings.INITIAL_CLUSTER, "a=127.0.0.1:23201")
                 .with(Settings.JOIN_ADDR, "http://127.0.0.1:1")),
         "a node that rejoins would wait, and advise flags that do nothing here");
-    assertNull(GroupFactory.rejectionReason(node("a"), DataDirectory.read(data)));
+    assertNull(StartRules.rejectionReason(node("a"), DataDirectory.read(data)));
     assertTrue(
-        String.valueOf(GroupFactory.rejectionReason(node("b"), DataDirectory.read(data)))
+        String.valueOf(StartRules.rejectionReason(node("b"), DataDirectory.read(data)))
             .contains("was converted for the members"));
     Files.createFile(snapshots.resolve("snapshot-00000000000000000009.rkv"));
     assertEquals(configured, mode(node("a")));
   }
 
   private StartMode mode(Configuration node) {
-    return GroupFactory.startMode(node, DataDirectory.read(data).seedMark());
+    return StartRules.startMode(node, DataDirectory.read(data).seedMark());
   }
 }

@@ -9,6 +9,7 @@ import io.raftkv.application.api.admin.Snapshot;
 import io.raftkv.application.api.admin.SnapshotReply;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.group.GroupOptions;
+import io.raftkv.application.group.GroupPorts;
 import io.raftkv.application.log.CommitOptions;
 import io.raftkv.application.port.log.AppendReply;
 import io.raftkv.application.port.log.LogStart;
@@ -17,7 +18,6 @@ import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.application.port.log.ValueLog;
 import io.raftkv.application.standalone.StandaloneCluster;
 import io.raftkv.application.standalone.StandaloneReplication;
-import io.raftkv.application.watch.WatchObserver;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.Precondition;
@@ -59,17 +59,18 @@ final class ErasableGroup implements ReplicatedLog, ValueLog {
         new CommitOptions(true, 100, 1 << 20, Duration.ZERO, 100, 1 << 26, Duration.ofMinutes(1));
     group =
         new Group(
-            new GroupOptions(new Retention(100, 1 << 20), commit, 1 << 20, this, 1 << 20),
-            state ->
-                new StandaloneReplication(
-                    this,
-                    new StandaloneCluster(
-                        "n1", "1", state, () -> null, () -> null, System::nanoTime),
-                    clock),
-            new NoPointReadCache(),
+            new GroupOptions(new Retention(100, 1 << 20), commit, 1 << 20),
+            new GroupPorts(
+                state ->
+                    new StandaloneReplication(
+                        this,
+                        new StandaloneCluster(
+                            "n1", "1", state::view, () -> null, () -> null, System::nanoTime),
+                        clock),
+                this,
+                new NoPointReadCache()),
             RealTime.environment(clock),
-            ForkJoinPool.commonPool(),
-            WatchObserver.NONE);
+            ForkJoinPool.commonPool());
     if (!starts) {
       return;
     }

@@ -23,6 +23,7 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.application.clock.StoreClock;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.group.GroupOptions;
+import io.raftkv.application.group.GroupPorts;
 import io.raftkv.application.log.CommitOptions;
 import io.raftkv.application.port.log.Replication;
 import io.raftkv.application.port.log.ValueLog;
@@ -31,7 +32,6 @@ import io.raftkv.bootstrap.health.DiskLatency;
 import io.raftkv.bootstrap.logging.Log4jServerLog;
 import io.raftkv.bootstrap.metrics.RaftMeters;
 import io.raftkv.bootstrap.metrics.WalMeters;
-import io.raftkv.bootstrap.metrics.WatchMeters;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.shard.Shard;
@@ -137,22 +137,26 @@ final class HostedReplicaTest {
         new GroupOptions(
             new Retention(100, 1 << 20),
             new CommitOptions(true, 10, 1 << 10, Duration.ZERO, 100, 1 << 20, SECOND),
-            1 << 20,
+            1 << 20),
+        new GroupPorts(
+            _ ->
+                new RaftGroup(
+                    raft,
+                    network,
+                    new MemberSnapshots(
+                        folders.data(1),
+                        DataKeys.none(),
+                        GroupValues.off(),
+                        1_000,
+                        () -> 1,
+                        meters),
+                    new StorageBatchCodec(),
+                    RaftMeters.ofShard(registry, meters),
+                    StoreClock.trusting("n1", InstantSource.system(), System::nanoTime)),
             ValueLog.NONE,
-            Long.MAX_VALUE),
-        _ ->
-            new RaftGroup(
-                raft,
-                network,
-                new MemberSnapshots(
-                    folders.data(1), DataKeys.none(), GroupValues.off(), 1_000, () -> 1, meters),
-                new StorageBatchCodec(),
-                RaftMeters.ofShard(registry, meters),
-                StoreClock.trusting("n1", InstantSource.system(), System::nanoTime)),
-        new NoPointReadCache(),
+            new NoPointReadCache()),
         RealTime.environment(InstantSource.system()),
-        watching,
-        new WatchMeters(registry));
+        watching);
   }
 
   private void createAndStop() {

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.adapters.storage.directory.MarkerFile;
 import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.cluster.ClusterState;
 import io.raftkv.application.log.ReadGate;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.bootstrap.config.ConfigOutcome;
@@ -76,7 +77,7 @@ final class SecurityGuardTest {
         assertInstanceOf(ConfigOutcome.Run.class, outcome).configuration();
     members = new MemberSecurity(configuration, cluster(), readGate);
     return new SecurityGuard(
-        configuration, DataDirectory.read(data), live.group.stateMachine(), members);
+        configuration, DataDirectory.read(data), new ClusterState(live.group, () -> null), members);
   }
 
   private SecurityGuard start(String flags) throws IOException {

@@ -32,7 +32,7 @@ final class EndpointModuleTest {
     return EndpointModule.httpOptions(
             configuration,
             ConnectionBudget.of(configuration, Long.MAX_VALUE),
-            EdgeModule.edge(configuration),
+            EndpointModule.edge(configuration),
             UnaryOperator.identity(),
             Optional.empty())
         .orElseThrow();
@@ -82,14 +82,14 @@ final class EndpointModuleTest {
   void proxiesOriginsAndLimitsAreOffByDefault() {
     assertEquals("", options().edge().trustedProxies().toString());
     assertEquals("", options().edge().corsOrigins().toString());
-    assertEquals(RateLimiter.NONE, EdgeModule.rateLimiter(configured()));
+    assertEquals(RateLimiter.NONE, SecurityModule.rateLimiter(configured()));
     EdgeOptions edge =
         options("--server.trusted-proxies=10.0.0.0/8, ::1", "--server.cors-origins=HTTPS://a.b:443")
             .edge();
     assertEquals("10.0.0.0/8,::1/128", edge.trustedProxies().toString());
     assertEquals("https://a.b", edge.corsOrigins().toString());
     RateLimiter limiter =
-        EdgeModule.rateLimiter(
+        SecurityModule.rateLimiter(
             configured("--performance.enable-rate-limit", "--performance.rate-limit=1"));
     assertEquals(0, limiter.admit("a"));
     assertTrue(limiter.admit("a") > 0);
@@ -98,7 +98,7 @@ final class EndpointModuleTest {
   /** Browsers apply the header to all ports of the host, so TLS alone must not send it. */
   @Test
   void strictTransportIsOffUnlessSet() {
-    assertFalse(EdgeModule.edge(configured("--tls.enabled")).strictTransport());
-    assertTrue(EdgeModule.edge(configured("--tls.strict-transport")).strictTransport());
+    assertFalse(EndpointModule.edge(configured("--tls.enabled")).strictTransport());
+    assertTrue(EndpointModule.edge(configured("--tls.strict-transport")).strictTransport());
   }
 }

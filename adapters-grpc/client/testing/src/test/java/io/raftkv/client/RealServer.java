@@ -32,11 +32,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,17 +64,8 @@ final class RealServer implements AutoCloseable {
   RealServer(boolean locked, int historyRevisions, InstantSource clock) {
     this.locked = locked;
     this.clock = clock;
-    AtomicReference<ScriptedLog> made = new AtomicReference<>();
-    live =
-        new TestStore(
-            state -> {
-              ScriptedLog scripted = new ScriptedLog(state);
-              made.set(scripted);
-              return scripted;
-            },
-            new Retention(historyRevisions, 1 << 24),
-            clock);
-    log = Objects.requireNonNull(made.get());
+    live = new TestStore(ScriptedLog::new, new Retention(historyRevisions, 1 << 24), clock);
+    log = (ScriptedLog) live.log();
     if (locked) {
       live.access().createFirstAdmin();
     }

@@ -63,8 +63,7 @@ final class ConsistentCut implements AutoCloseable {
     boolean wasQuiet;
     // The image of a shard may name a lease that ends before the first group's image is taken.
     Map<Long, Lease> ended = new ConcurrentHashMap<>();
-    Runnable stopListening =
-        groups.first().stateMachine().leases().onEnd(lease -> ended.put(lease.id(), lease));
+    Runnable stopListening = groups.cluster().leases().onEnd(lease -> ended.put(lease.id(), lease));
     try {
       first = pin(shards, txnPause == null ? ReadConsistency.STALE : ReadConsistency.LINEARIZABLE);
     } finally {
@@ -96,7 +95,7 @@ final class ConsistentCut implements AutoCloseable {
 
   /** Returns the shards that serve keys, and notes whether all of them have a quorum. */
   private List<Shard> shardsWithKeys() {
-    doubt = groups.first().readGate().whenReadable(ReadConsistency.LINEARIZABLE).join().refusal();
+    doubt = groups.cluster().whenCurrent().join().refusal();
     Map<Shard, CompletableFuture<ShardResponse.Ownership>> asked = new LinkedHashMap<>();
     for (Shard shard : groups.map().live()) {
       if (shard.epoch() > 0) { // else its group has no keys, and may not even exist

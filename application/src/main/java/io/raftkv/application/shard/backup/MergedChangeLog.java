@@ -7,6 +7,7 @@ import io.raftkv.application.api.kv.PageQuery;
 import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.backup.StoreIdentity;
+import io.raftkv.application.cluster.ClusterState;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.problem.Problems;
 import io.raftkv.application.shard.routing.LocalReplicas;
@@ -23,7 +24,6 @@ import io.raftkv.domain.changelog.GroupChanges;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.standby.StandbyState;
 import io.raftkv.domain.state.StandbyRole;
-import io.raftkv.domain.state.StateMachine;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +67,7 @@ public final class MergedChangeLog implements ChangeLog {
 
   @Override
   public long completedCopyIndex() {
-    StandbyRole role = groups.first().stateMachine().role();
+    StandbyRole role = groups.cluster().role();
     return role.is(StandbyState.Role.COPYING) ? -1 : role.lastCopyIndex();
   }
 
@@ -99,7 +99,7 @@ public final class MergedChangeLog implements ChangeLog {
 
   @Override
   public Reply read(long storeId, ChangePosition after) {
-    StateMachine state = groups.first().stateMachine();
+    ClusterState state = groups.cluster();
     if (state.view().storeId() != storeId) {
       return new Reply.Unavailable(
           "the store there is "
@@ -110,7 +110,7 @@ public final class MergedChangeLog implements ChangeLog {
     }
     StandbyState role = state.role().state();
     long askedMillis =
-        role != null && role.isStandby() ? role.completeMillis() : groups.clusterMillis();
+        role != null && role.isStandby() ? role.completeMillis() : groups.cluster().reachedMillis();
     int rounds = after.hasShards() ? 2 : 1;
     long bytesMax = (long) ENTRIES_IN_BATCH * groups.commonEntryBytes() / after.cursors().size();
     ChangeMerge merge = new ChangeMerge(after);

@@ -12,7 +12,6 @@ import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.ownership.ShardOwnership;
 import io.raftkv.domain.snapshot.MergedState;
 import io.raftkv.domain.standby.StandbyState;
-import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -72,15 +71,14 @@ public final class ShardedSnapshots implements Snapshots {
 
   @Override
   public CompletableFuture<BackupReply> backup(Executor files) {
-    StateMachine state = groups.first().stateMachine();
-    if (state.role().is(StandbyState.Role.COPYING)) {
+    if (groups.cluster().role().is(StandbyState.Role.COPYING)) {
       return CompletableFuture.completedFuture(COPYING);
     }
     return open(files)
         .thenApplyAsync(
             reply -> {
               if (reply instanceof BackupReply.Opened opened
-                  && state.role().lastCopyIndex() >= opened.snapshot().index()) {
+                  && groups.cluster().role().lastCopyIndex() >= opened.snapshot().index()) {
                 discard(opened);
                 return COPYING;
               }
@@ -105,13 +103,13 @@ public final class ShardedSnapshots implements Snapshots {
             opened.doubt(),
             position.withCursors(
                 (id, cursor) -> {
-                  Group group = id == 0 ? groups.first() : groups.of(id);
+                  Group group = groups.of(id);
                   return group == null ? cursor : group.stateMachine().withTimeAndHash(cursor);
                 }));
   }
 
   private CompletableFuture<BackupReply> open(Executor files) {
-    long epoch = groups.first().stateMachine().ownership().epoch();
+    long epoch = groups.cluster().ownership().epoch();
     if (!hasAllKeysSince(epoch)) {
       return CompletableFuture.supplyAsync(this::write, files);
     }
@@ -132,7 +130,7 @@ public final class ShardedSnapshots implements Snapshots {
 
   /** Returns whether the first group has all keys, and no transfer has come after that epoch. */
   private boolean hasAllKeysSince(long epoch) {
-    ShardOwnership ownership = groups.first().stateMachine().ownership();
+    ShardOwnership ownership = groups.cluster().ownership();
     return ownership.map().live().isEmpty() && ownership.epoch() == epoch;
   }
 

@@ -4,7 +4,6 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
 import io.raftkv.application.api.admin.Cluster.Member;
-import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.shard.placement.BalancerAction;
 import io.raftkv.application.shard.placement.Cooldowns;
@@ -80,9 +79,8 @@ public final class ReplicaReconciler {
         changes.put(
             shard.id(),
             groups
-                .first()
-                .readGate()
-                .whenReadable(ReadConsistency.LINEARIZABLE)
+                .cluster()
+                .whenCurrent()
                 .thenComposeAsync(
                     reached ->
                         reached.refusal() == null

@@ -5,7 +5,6 @@ import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
 import io.raftkv.application.api.admin.Shards;
 import io.raftkv.application.api.admin.StoreStatistics;
-import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.shard.placement.AdminPlanner;
 import io.raftkv.application.shard.placement.AdminPlanner.AdminPlan;
@@ -13,6 +12,7 @@ import io.raftkv.application.shard.placement.BalancerOptions;
 import io.raftkv.application.shard.placement.ClusterView;
 import io.raftkv.application.shard.placement.ReplicaAllocator;
 import io.raftkv.application.shard.routing.LocalReplicas;
+import io.raftkv.application.shard.routing.LocalShard;
 import io.raftkv.application.shard.routing.ShardStatsCollector;
 import io.raftkv.application.shard.routing.ShardedStatistics;
 import io.raftkv.application.shard.routing.SplitKeyFinder;
@@ -81,6 +81,7 @@ public final class ShardAdminService implements Shards {
 
   private List<View> list(ClusterView view) {
     ShardStats first = view.group(0);
+    Group own = groups.first();
     List<String> all = view.nodes().stream().map(ClusterView.Node::id).toList();
     List<View> views = new ArrayList<>();
     views.add(
@@ -89,9 +90,9 @@ public final class ShardAdminService implements Shards {
             null,
             null,
             0,
-            ShardedStatistics.servedKeys(groups.first()),
-            groups.first().stateMachine().bytes(),
-            revision(groups.first()),
+            ShardedStatistics.servedKeys(own),
+            own.stateMachine().bytes(),
+            revision(own),
             first.leaderId(),
             all,
             new Detail(
@@ -111,7 +112,7 @@ public final class ShardAdminService implements Shards {
   /** Returns false while this node starts or joins: it knows former members then, or none. */
   private boolean knowsNodes() {
     String self = groups.shardClient().nodeId();
-    return groups.first().readGate().hasCaughtUp()
+    return groups.cluster().readGate().hasCaughtUp()
         && groups.members().stream().anyMatch(member -> member.id().equals(self));
   }
 
@@ -266,16 +267,13 @@ public final class ShardAdminService implements Shards {
             last instanceof Reply.Failed
                 ? CompletableFuture.completedFuture(last)
                 : groups
-                    .first()
-                    .readGate()
-                    .whenReadable(ReadConsistency.LINEARIZABLE)
+                    .cluster()
+                    .whenCurrent()
                     .thenApply(_ -> Objects.requireNonNullElse(plan.reply(), last)));
   }
 
   private CompletableFuture<Reply> submit(ShardCommand command, Reply before) {
-    return groups
-        .first()
-        .commit()
+    return LocalShard.first(groups)
         .submit(new Command.ShardOp(command))
         .thenApply(
             reply -> {

@@ -59,14 +59,14 @@ public final class ShardBalancer {
 
   /** Begins the changes that are due. Does not block. */
   public void tick() {
-    if (!groups.first().readGate().hasCaughtUp() || !pending.isDone()) {
+    if (!groups.cluster().readGate().hasCaughtUp() || !pending.isDone()) {
       return;
     }
     CompletableFuture<?> done = pending;
     pending = CompletableFuture.allOf();
     var _ = done.join(); // an error reaches the caller's log
     long now = groups.nanoTime();
-    if (!groups.first().replication().cluster().leadership().isLeader()
+    if (!groups.cluster().leadership().isLeader()
         || (groups.map().all().isEmpty() && !options.splits())) {
       replicas.standBy(groups.map(), now);
       ranges.standBy();
@@ -82,7 +82,7 @@ public final class ShardBalancer {
     if (ofRanges != null) {
       actions.add(ofRanges);
     }
-    ended.next(view, groups.clusterMillis(), now).ifPresent(actions::add);
+    ended.next(view, groups.cluster().reachedMillis(), now).ifPresent(actions::add);
     pending =
         CompletableFuture.allOf(
             actions.stream().map(this::begin).toArray(CompletableFuture<?>[]::new));

@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,24 +29,22 @@ public final class ShardedCluster implements Cluster {
               + " failed or is catching up; wait until raftkv_shards_missing_replicas is 0");
 
   private final Cluster first;
-  private final Supplier<? extends LocalReplicas> groups;
+  private final LocalReplicas groups;
 
-  /** Creates the cluster. The groups are asked for only when a node is to be removed. */
-  public ShardedCluster(Cluster first, Supplier<? extends LocalReplicas> groups) {
+  public ShardedCluster(Cluster first, LocalReplicas groups) {
     this.first = first;
     this.groups = groups;
   }
 
   @Override
   public CompletableFuture<ChangeReply> remove(String nodeId) {
-    if (groups.get().map().all().isEmpty()) {
+    if (groups.map().all().isEmpty()) {
       return first.remove(nodeId);
     }
-    return new RetryBudget(groups.get())
+    return new RetryBudget(groups)
         .repeat(
             () ->
                 groups
-                    .get()
                     .shardClient()
                     .stats()
                     .withFreshView(
@@ -63,7 +60,7 @@ public final class ShardedCluster implements Cluster {
 
   /** Returns the reply that prevents the removal of the node. */
   private CompletableFuture<Optional<ChangeReply>> obstacle(String nodeId, ClusterView view) {
-    ShardStatsCollector stats = groups.get().shardClient().stats();
+    ShardStatsCollector stats = groups.shardClient().stats();
     List<Shard> needing = view.needing(nodeId);
     ChangeReply reply = null;
     if (view.node(nodeId) != null && !needing.isEmpty()) {

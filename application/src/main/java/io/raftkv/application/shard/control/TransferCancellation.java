@@ -135,7 +135,7 @@ final class TransferCancellation {
 
   private CompletableFuture<Reply> again(Shard asked) {
     return groups
-        .first()
+        .cluster()
         .readGate()
         .whenCurrent(() -> begin(asked), ShardAdminService::unavailable);
   }

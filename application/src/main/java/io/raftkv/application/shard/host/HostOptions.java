@@ -3,7 +3,7 @@ package io.raftkv.application.shard.host;
 import io.raftkv.domain.mvcc.Retention;
 
 /**
- * The settings of a {@link ReplicaHost}: the node's id, and the memory for its groups.
+ * The settings of a {@link ReplicaHost}: the node's id and zone, and the memory for its groups.
  *
  * @param retention the history that all groups together may keep. Its blocks get more than its
  *     bytes only as far as the keys leave room
@@ -15,6 +15,7 @@ import io.raftkv.domain.mvcc.Retention;
  */
 public record HostOptions(
     String nodeId,
+    String zone,
     Retention retention,
     long quotaBytes,
     long heapQuotaBytes,

@@ -207,8 +207,7 @@ public final class HostedReplica {
     }
     synchronized (this) {
       if (why == null && !stopped) {
-        next.store().open();
-        next.watches().start();
+        next.open();
         lastError = null;
         ledNanos = nanoTime.getAsLong();
         group = next;

@@ -1,7 +1,9 @@
 package io.raftkv.application.shard.host;
 
 import io.raftkv.application.access.TenantQuotas;
+import io.raftkv.application.cluster.ClusterState;
 import io.raftkv.application.group.Group;
+import io.raftkv.application.port.Environment;
 import io.raftkv.application.port.ServerLog;
 import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.application.shard.routing.ShardClient;
@@ -41,9 +43,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicaHost implements LocalReplicas {
   private final Group first;
+  private final ClusterState cluster;
   private final HostOptions options;
   private final ReplicaFiles files;
   private final ReplicaFactory factory;
+  private final ReplicaPeers peers;
   private final Threads threads;
   private final LongSupplier nanoTime;
   private final ServerLog log;
@@ -72,23 +76,28 @@ public final class ReplicaHost implements LocalReplicas {
   /** Creates a host, which touches no file before the first {@link #reconcile}. */
   public ReplicaHost(
       Group first,
+      ClusterState cluster,
       HostOptions options,
       ReplicaFiles files,
       ReplicaFactory factory,
+      ReplicaPeers peers,
       ShardTransport transport,
       Threads threads,
       LongSupplier nanoTime,
       ServerLog log) {
     this.first = first;
+    this.cluster = cluster;
     this.options = options;
     this.files = files;
     this.factory = factory;
+    this.peers = peers;
     this.threads = threads;
     this.nanoTime = nanoTime;
     this.log = log;
     this.tenants =
         new TenantQuotas(first.stateMachine(), shard -> ShardedStatistics.memoryBytes(this, shard));
-    this.shardClient = new ShardClient(this, options.nodeId(), transport);
+    this.shardClient =
+        new ShardClient(this, options.nodeId(), options.zone(), options.shardsMax(), transport);
   }
 
   @Override
@@ -97,8 +106,21 @@ public final class ReplicaHost implements LocalReplicas {
   }
 
   @Override
-  public @Nullable Group of(long shardId) {
-    HostedReplica shard = shards.get(shardId);
+  public ClusterState cluster() {
+    return cluster;
+  }
+
+  @Override
+  public Environment environment() {
+    return first.environment();
+  }
+
+  @Override
+  public @Nullable Group of(long id) {
+    if (id == 0) {
+      return first;
+    }
+    HostedReplica shard = shards.get(id);
     // Until the first group has caught up, its leases, users and shard map must not act on a shard.
     return shard == null || !knowsShardMap ? null : shard.group();
   }
@@ -267,7 +289,7 @@ public final class ReplicaHost implements LocalReplicas {
    * the leader.
    */
   private Predicate<Collection<String>> removalCheck(long id) {
-    Predicate<Collection<String>> check = factory.removalCheck(id);
+    Predicate<Collection<String>> check = peers.removalCheck(id);
     return named -> {
       Set<String> addresses = new HashSet<>(named);
       Shard shard = map().find(id);
@@ -276,7 +298,7 @@ public final class ReplicaHost implements LocalReplicas {
       }
       // A leader has a quorum without a closed replica, and admits it anew once its files are gone.
       return check.test(addresses)
-          || (of(id) == null && files.hasLostMembership(id) && factory.hasLeader(id, addresses));
+          || (of(id) == null && files.hasLostMembership(id) && peers.hasLeader(id, addresses));
     };
   }
 

@@ -63,14 +63,14 @@ public final class AuthStatePropagator {
 
   /** Brings the group up to this node's auth state, and returns whether the group has it now. */
   public CompletableFuture<Boolean> propagate(ShardHandle handle) {
-    long revision = groups.first().stateMachine().authState().revision();
+    long revision = groups.cluster().auth().revision();
     if (revision == 0
         || (handle instanceof LocalShard(_, _, Group group)
             && group.stateMachine().authState().revision() >= revision)) {
       return CompletableFuture.completedFuture(true);
     }
     // Only an image shows the auth state of one moment, and the apply thread must not wait for one.
-    return CompletableFuture.supplyAsync(() -> authEntries(groups.first()), groups.waiting())
+    return CompletableFuture.supplyAsync(this::authEntries, groups.waiting())
         .thenCompose(entries -> replace(handle, new ShardCommand.InstallAuthState(entries)))
         .thenCompose(
             reply ->
@@ -121,7 +121,7 @@ public final class AuthStatePropagator {
       return CompletableFuture.completedFuture(true);
     }
     // The group would forget expired tokens after each command, and get them again with the next.
-    List<AuthEntry> wanted = new ArrayList<>(authEntries(groups.first()));
+    List<AuthEntry> wanted = new ArrayList<>(authEntries());
     wanted.removeIf(
         entry -> entry instanceof RevokedToken token && token.expiresMillis() <= nowMillis);
     return replica
@@ -135,8 +135,8 @@ public final class AuthStatePropagator {
                     : CompletableFuture.completedFuture(hasReached(reply, revision)));
   }
 
-  private static List<AuthEntry> authEntries(Group group) {
-    try (StateImage image = group.image()) {
+  private List<AuthEntry> authEntries() {
+    try (StateImage image = groups.first().image()) {
       return image.authEntries();
     }
   }

@@ -54,7 +54,7 @@ public final class LeaseCopies {
     }
     MissingLeases ended = new MissingLeases(new HashSet<>(), random);
     return groups
-        .first()
+        .cluster()
         .readGate()
         .whenCurrent(
             () ->
@@ -77,7 +77,7 @@ public final class LeaseCopies {
    * or null.
    */
   private CompletableFuture<@Nullable WriteReply> register(long shard, List<Long> leases) {
-    LeaseShardIndex leaseShards = groups.first().stateMachine().ownership().leaseShards();
+    LeaseShardIndex leaseShards = groups.cluster().ownership().leaseShards();
     return leases.stream().allMatch(id -> leaseShards.of(id).contains(shard))
         ? CompletableFuture.completedFuture(null)
         : submit(groups.first(), new ShardCommand.RegisterLeases(shard, leases));
@@ -97,7 +97,7 @@ public final class LeaseCopies {
       Group group, List<Long> leases, Set<Long> ended) {
     CompletableFuture<@Nullable WriteReply> failure = CompletableFuture.completedFuture(null);
     for (long id : leases) {
-      Lease lease = groups.first().stateMachine().leases().get(id);
+      Lease lease = groups.cluster().leases().get(id);
       Lease known = group.stateMachine().leases().get(id);
       if (lease == null) {
         ended.add(id);
@@ -131,9 +131,9 @@ public final class LeaseCopies {
   private List<TransferredKey.LeaseCopy> orphans(Group group) {
     List<TransferredKey.LeaseCopy> orphans = new ArrayList<>();
     // This node may not know yet of a lease that was granted later.
-    long known = groups.first().stateMachine().view().appliedIndex();
+    long known = groups.cluster().view().appliedIndex();
     for (Lease copy : group.stateMachine().leases().after(0)) {
-      Lease lease = groups.first().stateMachine().leases().get(copy.id());
+      Lease lease = groups.cluster().leases().get(copy.id());
       if (copy.isCopy()
           && copy.grantIndexOfOriginal() <= known
           && (lease == null || lease.timeToLiveOfCopies() != copy.timeToLiveMillis())
@@ -161,7 +161,7 @@ public final class LeaseCopies {
 
   /** Returns the shards that may have keys of the lease; of any lease if the id is 0. */
   public List<ShardHandle> holders(long lease) {
-    List<Long> registered = groups.first().stateMachine().ownership().leaseShards().of(lease);
+    List<Long> registered = groups.cluster().ownership().leaseShards().of(lease);
     return groups.map().live().stream()
         .filter(
             shard ->

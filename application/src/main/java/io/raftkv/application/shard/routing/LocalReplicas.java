@@ -1,6 +1,7 @@
 package io.raftkv.application.shard.routing;
 
 import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.cluster.ClusterState;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.port.Environment;
 import io.raftkv.domain.shard.ShardMap;
@@ -13,8 +14,13 @@ public interface LocalReplicas {
   /** Returns the first group. It has the users, the shard map, and the keys of no shard. */
   Group first();
 
-  /** Returns the group of the shard; null if this node has not opened it. */
-  @Nullable Group of(long shardId);
+  /** Returns the state of the whole cluster. */
+  ClusterState cluster();
+
+  /**
+   * Returns the group with the id, which is 0 for the first; null if this node has not opened it.
+   */
+  @Nullable Group of(long id);
 
   /** Returns whether this node has found the replicas on its disk since its start. */
   default boolean hasResumed() {
@@ -47,9 +53,7 @@ public interface LocalReplicas {
   long remotePageBytes();
 
   /** Returns this node's time and random numbers. */
-  default Environment environment() {
-    return first().environment();
-  }
+  Environment environment();
 
   /** Returns the time of this node's monotonic clock. */
   default long nanoTime() {
@@ -58,16 +62,11 @@ public interface LocalReplicas {
 
   /** Returns the members of the cluster, by what they last reported to this node. */
   default List<Cluster.Member> members() {
-    return first().replication().cluster().lastReported();
-  }
-
-  /** Returns a time that the store has certainly reached, in milliseconds. */
-  default long clusterMillis() {
-    return first().reachedMillis();
+    return cluster().members();
   }
 
   /** Returns the shard map as this node knows it now. */
   default ShardMap map() {
-    return first().stateMachine().ownership().map();
+    return cluster().map();
   }
 }

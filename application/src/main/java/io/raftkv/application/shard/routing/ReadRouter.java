@@ -3,7 +3,6 @@ package io.raftkv.application.shard.routing;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.ReadConsistency;
-import io.raftkv.application.group.Group;
 import io.raftkv.application.port.log.ReadBarrier;
 import io.raftkv.application.shard.rpc.RequestContext;
 import io.raftkv.domain.shard.Shard;
@@ -57,9 +56,8 @@ public record ReadRouter(LocalReplicas groups, RequestContext context) {
   /** Waits until this node knows the auth state of that revision. */
   public static CompletableFuture<ReadBarrier.Reached> awaitAuthRevision(
       LocalReplicas groups, long authRevision) {
-    Group first = groups.first();
-    return authRevision <= first.stateMachine().authState().revision()
+    return authRevision <= groups.cluster().auth().revision()
         ? CompletableFuture.completedFuture(new ReadBarrier.Reached(null))
-        : first.readGate().whenReadable(ReadConsistency.LINEARIZABLE);
+        : groups.cluster().whenCurrent();
   }
 }

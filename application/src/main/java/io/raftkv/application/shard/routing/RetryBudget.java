@@ -26,7 +26,7 @@ public final class RetryBudget {
 
   /** Returns the time until the deadline; negative after it. */
   Duration left() {
-    return groups.first().commit().deadline().minusNanos(groups.nanoTime() - beganNanos);
+    return groups.cluster().writeTimeout().minusNanos(groups.nanoTime() - beganNanos);
   }
 
   /** Makes attempts until one finds its keys, and returns the reply to the last one. */

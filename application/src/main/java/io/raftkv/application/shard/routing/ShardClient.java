@@ -52,11 +52,16 @@ public final class ShardClient {
   private final Map<String, Long> silentNanos = new ConcurrentHashMap<>(); // by address
   private final LongAdder forwarded = new LongAdder();
 
-  public ShardClient(LocalReplicas groups, String nodeId, ShardTransport transport) {
+  public ShardClient(
+      LocalReplicas groups,
+      String nodeId,
+      String zone,
+      long replicasMax,
+      ShardTransport transport) {
     this.groups = groups;
     this.nodeId = nodeId;
     this.transport = transport;
-    this.stats = new ShardStatsCollector(groups);
+    this.stats = new ShardStatsCollector(groups, zone, replicasMax);
     this.watermarks = new RevisionWatermarks(id -> groups.map().find(id) != null);
   }
 

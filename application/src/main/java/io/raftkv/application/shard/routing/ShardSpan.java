@@ -73,7 +73,7 @@ public record ShardSpan(@Nullable Shard shard, List<KeyRange> ranges) {
   public static long estimateKeys(KeyRange range, LocalReplicas groups) {
     long keys = 0;
     for (ShardSpan span : of(List.of(range), groups.map())) {
-      Group group = span.shard == null ? groups.first() : groups.of(span.group());
+      Group group = groups.of(span.group());
       keys +=
           group == null
               ? PageQuery.FEW_KEYS + 1

@@ -52,14 +52,14 @@ public final class ShardStatsCollector {
   private static final Duration LIMITING = Duration.ofMinutes(1);
 
   private final LocalReplicas groups;
+  private final String zone;
+  private final long replicasMax;
   private final Map<String, Received> reports = new ConcurrentHashMap<>();
   private final Map<Long, Rates> rates = new ConcurrentHashMap<>();
   private volatile Map<Long, ShardStats> descriptions = Map.of();
   private volatile long combinedNanos;
-  private volatile String zone = "";
 
   private volatile Executor searching = Runnable::run;
-  private volatile long replicasMax = Long.MAX_VALUE;
 
   /** A node's report, and the groups of which it shows a working replica. */
   private record Received(StatsResponse.Report report, long sentNanos, Set<Long> working) {
@@ -85,14 +85,10 @@ public final class ShardStatsCollector {
     }
   }
 
-  ShardStatsCollector(LocalReplicas groups) {
+  ShardStatsCollector(LocalReplicas groups, String zone, long replicasMax) {
+    this.zone = zone;
+    this.replicasMax = replicasMax;
     this.groups = groups;
-  }
-
-  /** Takes the settings of this node. */
-  public void configure(String ownZone, long ownReplicasMax) {
-    zone = ownZone;
-    replicasMax = ownReplicasMax;
   }
 
   /** Sets the thread that searches for split keys, which reads all keys of a group. */
@@ -306,7 +302,7 @@ public final class ShardStatsCollector {
   public <T> CompletableFuture<T> withFreshView(
       Function<ClusterView, CompletableFuture<T>> then, Function<Refusal, T> otherwise) {
     return groups
-        .first()
+        .cluster()
         .readGate()
         .whenCurrent(
             () -> refresh().thenComposeAsync(_ -> then.apply(clusterView()), groups.waiting()),
@@ -321,7 +317,7 @@ public final class ShardStatsCollector {
   /** Asks a replica of the group for a {@link StatsResponse.SplitPoint}. */
   public CompletableFuture<ShardResponse> findSplitPoint(long id, boolean byWrites, int percent) {
     Shard shard = groups.map().find(id);
-    Group group = id == 0 ? groups.first() : groups.of(id);
+    Group group = groups.of(id);
     if (group != null && (id == 0 || ShardLocator.isReady(group))) {
       return findSplitPoint(group, byWrites, percent);
     }

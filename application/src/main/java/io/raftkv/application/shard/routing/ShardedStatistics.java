@@ -20,9 +20,10 @@ public final class ShardedStatistics {
 
   /** Adds up what the groups count. The revision, the index and the hash are the first group's. */
   public static StoreStatistics of(LocalReplicas groups) {
-    StoreStatistics sum = groups.first().store().statistics();
+    Group first = groups.first();
+    StoreStatistics sum = first.store().statistics();
     if (!groups.map().live().isEmpty()) {
-      sum = sum.withMoreKeys(servedKeys(groups.first()) - sum.keyCount());
+      sum = sum.withMoreKeys(servedKeys(first) - sum.keyCount());
     }
     for (Shard shard : groups.map().live()) {
       Group group = groups.of(shard.id());
@@ -62,7 +63,7 @@ public final class ShardedStatistics {
   /** Works as {@link #historyReach}, but measures now if there is no figure yet. */
   public static CompletableFuture<HistoryReach> awaitHistoryReach(LocalReplicas groups) {
     HistoryReach last = historyReach(groups);
-    if (last.isKnown() || !groups.first().store().isOpen()) {
+    if (last.isKnown() || !groups.cluster().isOpen()) {
       return CompletableFuture.completedFuture(last);
     }
     return CompletableFuture.supplyAsync(

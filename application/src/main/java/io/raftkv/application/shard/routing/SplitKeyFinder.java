@@ -48,7 +48,7 @@ public final class SplitKeyFinder {
   public static List<KeyRange> noSplitRanges(LocalReplicas groups) {
     List<KeyRange> all = new ArrayList<>();
     groups.map().noSplitRanges().forEach(noSplit -> all.add(noSplit.range()));
-    for (User user : groups.first().stateMachine().authState().users()) {
+    for (User user : groups.cluster().auth().users()) {
       Key root = user.scope().root();
       if (root != null) {
         all.add(KeyRange.prefix(root.toByteArray()));

@@ -69,12 +69,12 @@ public record WriteRoute(
 
   /** Returns the first epoch that the shard map does not know. Read it before the shard map. */
   public static long nextEpoch(LocalReplicas groups) {
-    return groups.first().stateMachine().ownership().nextEpoch();
+    return groups.cluster().ownership().nextEpoch();
   }
 
   /** Returns the transfers since which clients may still repeat their writes. */
   private static List<ShardEntry.CompletedTransfer> recent(ShardMap map, LocalReplicas groups) {
-    long since = groups.clusterMillis() - RequestLimits.STANDARD.idleMillis();
+    long since = groups.cluster().reachedMillis() - RequestLimits.STANDARD.idleMillis();
     return map.completedTransfers().stream()
         .filter(
             transfer ->
@@ -107,12 +107,19 @@ public record WriteRoute(
     if (id == null) {
       return CompletableFuture.completedFuture(UNKNOWN);
     }
-    Map<Long, Long> asked = new HashMap<>(former);
-    if (holders.size() == 1) {
-      asked.keySet().removeAll(holders.keySet());
-    } else {
-      holders.keySet().forEach(group -> asked.put(group, LATEST));
+    if (holders.size() != 1) {
+      return lookupOutcomeEverywhere(groups, context, id);
     }
+    Map<Long, Long> asked = new HashMap<>(former);
+    asked.keySet().removeAll(holders.keySet());
+    return lookupOutcomeIn(asked, groups, context, id);
+  }
+
+  /** Asks the former groups and all holders. */
+  public CompletableFuture<ShardResponse.StoredOutcome> lookupOutcomeEverywhere(
+      LocalReplicas groups, RequestContext context, RequestId id) {
+    Map<Long, Long> asked = new HashMap<>(former);
+    holders.keySet().forEach(group -> asked.put(group, LATEST));
     return lookupOutcomeIn(asked, groups, context, id);
   }
 

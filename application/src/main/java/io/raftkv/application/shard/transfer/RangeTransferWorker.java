@@ -1,7 +1,6 @@
 package io.raftkv.application.shard.transfer;
 
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.log.RecentBarrier;
 import io.raftkv.application.shard.routing.AuthStatePropagator;
@@ -157,7 +156,7 @@ public final class RangeTransferWorker {
    */
   private boolean mayOvertake() {
     Command.Internal probe = new Command.ShardOp(new ShardCommand.KeepExpired());
-    return groups.first().stateMachine().ownership().keepsExpired()
+    return groups.cluster().ownership().keepsExpired()
         || LocalShard.first(groups).submit(probe).join() instanceof WriteReply.Applied;
   }
 
@@ -173,7 +172,7 @@ public final class RangeTransferWorker {
 
   /** Returns the group if this node leads it, and null otherwise. */
   private @Nullable LocalShard led(long id) {
-    Group group = id == 0 ? groups.first() : groups.of(id);
+    Group group = groups.of(id);
     return group != null && group.store().isOpen() && group.replication().cluster().leads()
         ? new LocalShard(groups, id, group)
         : null;
@@ -181,7 +180,7 @@ public final class RangeTransferWorker {
 
   /** Returns the time since the shard's stage began, in milliseconds. */
   private long age(Shard shard) {
-    return groups.clusterMillis() - shard.sinceMillis();
+    return groups.cluster().reachedMillis() - shard.sinceMillis();
   }
 
   /**
@@ -218,9 +217,7 @@ public final class RangeTransferWorker {
 
   private void remove(Shard shard) {
     var _ =
-        groups
-            .first()
-            .commit()
+        LocalShard.first(groups)
             .submit(new Command.ShardOp(new ShardCommand.Remove(shard.id())))
             .join();
   }
@@ -242,8 +239,7 @@ public final class RangeTransferWorker {
     ShardHandle target = target(shard);
     // Changes of the users reach the target from now on. Those from before have to come from here.
     // The shard map is fresh afterwards, so a transfer that was cancelled before sends no command.
-    if (groups.first().readGate().whenReadable(ReadConsistency.LINEARIZABLE).join().refusal()
-            != null
+    if (groups.cluster().whenCurrent().join().refusal() != null
         || !new AuthStatePropagator(groups).propagate(target).join()) {
       throw new RangeTransferTask.Stopped("the group does not take the users");
     }
@@ -260,7 +256,7 @@ public final class RangeTransferWorker {
     boolean ends = shard.transfer().back();
     Shard.Stage next = ends ? Shard.Stage.ENDED : Shard.Stage.SERVING;
     var _ = shardMapEpoch.submit(first, _ -> new ShardCommand.SetStage(shard.id(), next, false));
-    var _ = groups.first().readGate().whenReadable(ReadConsistency.LINEARIZABLE).join();
+    var _ = groups.cluster().whenCurrent().join();
     log.accept(
         "shard "
             + shard.id()
@@ -292,8 +288,7 @@ public final class RangeTransferWorker {
     TransferEpoch epoch =
         TransferEpoch.fixed(
             state.ownership().epoch(), () -> led(id) != null, groups.environment().scheduler());
-    if (groups.first().readGate().whenReadable(ReadConsistency.LINEARIZABLE).join().refusal()
-        != null) {
+    if (groups.cluster().whenCurrent().join().refusal() != null) {
       return;
     }
     try {

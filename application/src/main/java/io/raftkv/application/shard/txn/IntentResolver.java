@@ -2,7 +2,6 @@ package io.raftkv.application.shard.txn;
 
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.application.shard.routing.LocalShard;
@@ -109,9 +108,8 @@ public final class IntentResolver {
       return ShardLocator.byId(group, groups).submit(step);
     }
     return groups
-        .first()
-        .readGate()
-        .whenReadable(ReadConsistency.LINEARIZABLE)
+        .cluster()
+        .whenCurrent()
         .thenApply(
             reached ->
                 reached.refusal() == null && groups.map().find(group) == null

@@ -4,7 +4,6 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.OrderedTxnReply;
-import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.api.kv.TxnReply;
 import io.raftkv.application.lease.MissingLeases;
 import io.raftkv.application.shard.routing.LocalReplicas;
@@ -85,7 +84,7 @@ public final class TwoPhaseCommit<R> {
     AuthContext sender = context.authContext();
     this.label =
         new TxnLabel(
-            groups.first().store().labels().forSteps(context.label()),
+            groups.cluster().labels().forSteps(context.label()),
             sender == null ? null : Authors.of(sender.actor()));
     this.id = label.transaction(groups.environment().newId());
     this.groups = groups;
@@ -105,12 +104,11 @@ public final class TwoPhaseCommit<R> {
       return prepareAll();
     }
     return groups
-        .first()
-        .readGate()
-        .whenReadable(ReadConsistency.LINEARIZABLE)
+        .cluster()
+        .whenCurrent()
         .thenCompose(
             reached -> {
-              LeaseTable existing = groups.first().stateMachine().leases();
+              LeaseTable existing = groups.cluster().leases();
               endedLeases =
                   leases.stream()
                       .filter(lease -> existing.get(lease) == null)
@@ -211,8 +209,7 @@ public final class TwoPhaseCommit<R> {
         onlyReads
             ? null // reads are authorized when they return
             : groups
-                .first()
-                .stateMachine()
+                .cluster()
                 .authorize(
                     authContext == null
                         ? command
@@ -257,8 +254,7 @@ public final class TwoPhaseCommit<R> {
 
   /** Returns whether the results of the dry run do not fit into a reply. */
   private boolean readsTooMuch(DryRun dryRun) {
-    R reply =
-        KvRequests.reply(request, dryRun.outcome(), dryRun, groups.first().store().responseKeys());
+    R reply = KvRequests.reply(request, dryRun.outcome(), dryRun, groups.cluster().responseKeys());
     return reply instanceof TxnReply.Unread || reply instanceof OrderedTxnReply.Unread;
   }
 

@@ -90,8 +90,7 @@ final class TxnCompletion {
               }
               return known;
             });
-    return new Draft<>(
-        revisions.reply(request, reader.groups().first().store().responseKeys()), lacking);
+    return new Draft<>(revisions.reply(request, reader.groups().cluster().responseKeys()), lacking);
   }
 
   private long groupOf(Key key) {

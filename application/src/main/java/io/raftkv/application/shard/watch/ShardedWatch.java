@@ -1,7 +1,6 @@
 package io.raftkv.application.shard.watch;
 
 import io.raftkv.application.api.Refusal;
-import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.api.watch.ResumeToken;
 import io.raftkv.application.api.watch.Watch;
 import io.raftkv.application.api.watch.WatchQuery;
@@ -10,6 +9,7 @@ import io.raftkv.application.api.watch.Watcher;
 import io.raftkv.application.budget.MemoryPool;
 import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.application.watch.UncaughtErrors;
+import io.raftkv.application.watch.WatchHub;
 import io.raftkv.application.watch.WatchPermit;
 import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.mvcc.KeyEntry;
@@ -115,7 +115,7 @@ final class ShardedWatch implements Watch, Executor {
         pause();
       }
     } catch (RuntimeException exception) {
-      groups.first().watches().failed(exception);
+      firstHub().failed(exception);
       end(new WatchSignal.Failed());
     } catch (Error error) {
       UncaughtErrors.report(error);
@@ -126,9 +126,8 @@ final class ShardedWatch implements Watch, Executor {
   void withNewestShardMap(Runnable step) {
     var _ =
         groups
-            .first()
-            .readGate()
-            .whenReadable(ReadConsistency.LINEARIZABLE)
+            .cluster()
+            .whenCurrent()
             .whenComplete(
                 (reached, error) -> {
                   Refusal why = error == null ? reached.refusal() : Refusal.NO_LEADER;
@@ -138,8 +137,7 @@ final class ShardedWatch implements Watch, Executor {
 
   /** Returns whether this node knows that revision of the auth state. If not, it catches up. */
   boolean knowsAuthRevision(long authRevision) {
-    boolean knowsAuthRevision =
-        groups.first().stateMachine().authState().revision() >= authRevision;
+    boolean knowsAuthRevision = groups.cluster().auth().revision() >= authRevision;
     if (!knowsAuthRevision && !awaitsAuthState) {
       awaitsAuthState = true;
       withNewestShardMap(
@@ -155,7 +153,7 @@ final class ShardedWatch implements Watch, Executor {
   }
 
   Duration timeout() {
-    return startResolver == null ? TIMEOUT : groups.first().commit().deadline();
+    return startResolver == null ? TIMEOUT : groups.cluster().writeTimeout();
   }
 
   int bytesPerGroup() {
@@ -196,7 +194,7 @@ final class ShardedWatch implements Watch, Executor {
   }
 
   private void check() {
-    Refusal unavailableReason = groups.first().watches().unavailableReason();
+    Refusal unavailableReason = firstHub().unavailableReason();
     if (unavailableReason == null) {
       authFilter.authorize();
     } else {
@@ -414,5 +412,9 @@ final class ShardedWatch implements Watch, Executor {
   @Override
   public void cancel() {
     execute(this::stop);
+  }
+
+  private WatchHub firstHub() {
+    return groups.first().watches();
   }
 }

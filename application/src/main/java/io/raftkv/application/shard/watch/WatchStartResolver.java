@@ -118,7 +118,7 @@ final class WatchStartResolver {
         return;
       }
     }
-    if (attempts++ > 0 || watch.groups.first().stateMachine().ownership().isUndivided()) {
+    if (attempts++ > 0 || watch.groups.cluster().ownership().isUndivided()) {
       watch.end(compacted);
     } else {
       asked.remove(0L); // this node's replica may have been behind

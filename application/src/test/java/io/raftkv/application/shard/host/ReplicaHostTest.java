@@ -18,6 +18,7 @@ import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.cluster.ClusterState;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.port.log.LogStart;
 import io.raftkv.application.shard.rpc.ShardTransport;
@@ -46,6 +47,7 @@ final class ReplicaHostTest {
   private final Group shard = mock(Group.class, RETURNS_DEEP_STUBS);
   private final ReplicaFiles files = mock(ReplicaFiles.class);
   private final ReplicaFactory factory = mock(ReplicaFactory.class);
+  private final ReplicaPeers peers = mock(ReplicaPeers.class);
   private final ExecutorService slow = mock(ExecutorService.class);
   private final List<String> lines = new ArrayList<>();
   private long nanos;
@@ -61,7 +63,7 @@ final class ReplicaHostTest {
         .execute(any());
     doReturn(new LogStart.Ready(0, 0, 0, 0)).when(shard).start();
     when(factory.create(anyLong(), any(), anyInt())).thenReturn(shard);
-    when(factory.removalCheck(anyLong())).thenReturn(_ -> false);
+    when(peers.removalCheck(anyLong())).thenReturn(_ -> false);
     when(first.readGate().hasCaughtUp()).thenReturn(true);
     mapHas(NEW);
   }
@@ -78,9 +80,11 @@ final class ReplicaHostTest {
   private ReplicaHost host(long shardsMax, Retention retention) {
     return new ReplicaHost(
         first,
-        new HostOptions("n1", retention, 1_000, Long.MAX_VALUE, shardsMax, 1 << 20, 1 << 20),
+        new ClusterState(first, () -> null),
+        new HostOptions("n1", "", retention, 1_000, Long.MAX_VALUE, shardsMax, 1 << 20, 1 << 20),
         files,
         factory,
+        peers,
         ShardTransport.NONE,
         new ReplicaHost.Threads(slow, mock(ScheduledExecutorService.class), Runnable::run),
         () -> nanos,
@@ -138,7 +142,7 @@ final class ReplicaHostTest {
         new Cluster.Member(
             "n3", "n3:7000", true, "follower", null, null, 0, 0, 0, null, null, Map.of());
     when(first.replication().cluster().lastReported()).thenReturn(List.of(leader));
-    when(factory.removalCheck(1)).thenReturn(addresses -> addresses.contains("n3:7000"));
+    when(peers.removalCheck(1)).thenReturn(addresses -> addresses.contains("n3:7000"));
     doReturn(new LogStart.Refused("this node was removed")).when(shard).start();
     ReplicaHost host = host(1);
     host.reconcile();
@@ -154,7 +158,7 @@ final class ReplicaHostTest {
         new Cluster.Member(
             "n1", "n1:7000", true, "follower", null, null, 0, 0, 0, null, null, Map.of());
     when(first.replication().cluster().lastReported()).thenReturn(List.of(self));
-    when(factory.removalCheck(1)).thenReturn(addresses -> !addresses.contains("n1:7000"));
+    when(peers.removalCheck(1)).thenReturn(addresses -> !addresses.contains("n1:7000"));
     ReplicaHost host = host(1);
     host.reconcile();
     mapHas(new Shard(1, KeyRange.ALL, Shard.Stage.FILLING, 0, 0, Map.of("n2", "n2:7000")));

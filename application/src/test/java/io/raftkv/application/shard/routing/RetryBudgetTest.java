@@ -77,7 +77,7 @@ final class RetryBudgetTest {
     Environment environment =
         new Environment(() -> Instant.EPOCH, mock(Scheduler.class), random, random);
     LocalReplicas node = mock(LocalReplicas.class, RETURNS_DEEP_STUBS);
-    when(node.first().commit().deadline()).thenReturn(DEADLINE);
+    when(node.cluster().writeTimeout()).thenReturn(DEADLINE);
     when(node.environment()).thenReturn(environment);
     when(node.nanoTime()).thenAnswer(_ -> nanos);
     when(node.waiting()).thenReturn(waiting);

@@ -9,15 +9,18 @@ import io.raftkv.application.account.AdminBootstrap;
 import io.raftkv.application.account.AuthStore;
 import io.raftkv.application.account.RoleService;
 import io.raftkv.application.account.SessionService;
+import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.auth.AccessControl;
 import io.raftkv.application.api.auth.Accounts;
 import io.raftkv.application.api.auth.Roles;
 import io.raftkv.application.api.auth.Sessions;
+import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.log.GroupCommit;
 import io.raftkv.application.log.ReadGate;
 import io.raftkv.application.port.auth.AuthObserver;
 import io.raftkv.application.store.ReplicatedStore;
 import io.raftkv.application.watch.WatchHub;
+import io.raftkv.domain.shard.ShardMap;
 import io.raftkv.domain.state.StateMachine;
 import io.raftkv.testkit.time.RealTime;
 import java.time.Duration;
@@ -72,7 +75,7 @@ public final class AccessUseCases {
     this.clock = clock;
     NumberedTokens tokens = new NumberedTokens();
     keyUsage = new ApiKeyUsage(machine::authState, groupCommit);
-    StoreProvider stores = store::forCaller;
+
     TenantQuotas tenants = new TenantQuotas(machine, _ -> 0);
     access =
         new UserAuth(
@@ -80,7 +83,7 @@ public final class AccessUseCases {
             machine::authState,
             tokens,
             keyUsage,
-            stores.in(() -> machine.ownership().map()),
+            storesOf(store, machine),
             tenants,
             readGate,
             hub,
@@ -109,6 +112,20 @@ public final class AccessUseCases {
     accounts =
         new AccountService(authStore, passwords, keyUsage, tenants, RealTime.environment(clock));
     roles = new RoleService(authStore, RealTime.environment(clock));
+  }
+
+  private static StoreProvider storesOf(ReplicatedStore store, StateMachine machine) {
+    return new StoreProvider() {
+      @Override
+      public KeyValueStore forCaller(Caller caller) {
+        return store.forCaller(caller);
+      }
+
+      @Override
+      public ShardMap shards() {
+        return machine.ownership().map();
+      }
+    };
   }
 
   /** Creates the first admin with {@link #ADMIN_PASSWORD} and {@link #ADMIN_KEY}. */

@@ -30,6 +30,7 @@ import io.raftkv.application.port.log.ReadBarrier;
 import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.application.port.log.ValueLog;
 import io.raftkv.application.store.ReplicatedStore;
+import io.raftkv.application.store.StoreOptions;
 import io.raftkv.application.watch.WatchHub;
 import io.raftkv.application.watch.WatchObserver;
 import io.raftkv.domain.access.ApiKey;
@@ -135,9 +136,8 @@ final class AccessOverTimeTest {
             machine,
             new NoCache(),
             RealTime.environment(clock),
-            Long.MAX_VALUE,
             LeaseRenewer.NONE,
-            ValueLog.NONE);
+            new StoreOptions(Long.MAX_VALUE, ValueLog.NONE));
     store.open();
     WatchHub hub =
         new WatchHub(

@@ -3,10 +3,15 @@ package io.raftkv.testkit.shard;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.StoreStatistics;
+import io.raftkv.application.clock.StoreTime;
+import io.raftkv.application.cluster.ClusterState;
+import io.raftkv.application.cluster.WriteHold;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.group.GroupOptions;
+import io.raftkv.application.group.GroupPorts;
 import io.raftkv.application.lease.LeaseExpirer;
 import io.raftkv.application.log.CommitOptions;
+import io.raftkv.application.port.Environment;
 import io.raftkv.application.port.PointReadCache;
 import io.raftkv.application.port.log.AppendReply;
 import io.raftkv.application.port.log.ValueLog;
@@ -17,7 +22,6 @@ import io.raftkv.application.shard.rpc.ShardTransport;
 import io.raftkv.application.shard.watch.RangeFeedServer;
 import io.raftkv.application.standalone.StandaloneCluster;
 import io.raftkv.application.standalone.StandaloneReplication;
-import io.raftkv.application.watch.WatchObserver;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.StoredValue;
@@ -28,6 +32,7 @@ import io.raftkv.testkit.time.RealTime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +65,9 @@ public final class InMemoryGroups implements LocalReplicas, AutoCloseable {
   /** The members of the cluster as this node sees them. */
   volatile List<Cluster.Member> members = List.of();
 
+  volatile @Nullable WriteHold hold;
+  volatile boolean givesDeadlines = true;
+
   /** Creates a node that has all shards. */
   InMemoryGroups() {
     this("n1", new ConcurrentHashMap<>(), ShardTransport.NONE, LaggingLog.UP_TO_DATE);
@@ -87,7 +95,7 @@ public final class InMemoryGroups implements LocalReplicas, AutoCloseable {
   private InMemoryGroups(
       String nodeId, Map<Long, List<CommandBatch>> disks, ShardTransport transport, int entries) {
     this.disks = disks;
-    this.shardClient = new ShardClient(this, nodeId, transport);
+    this.shardClient = new ShardClient(this, nodeId, "", Long.MAX_VALUE, transport);
     this.server = new ShardServer(this, new RangeFeedServer(this, watching));
     this.hasShards = nodeId.equals("n1");
     groups.put(FIRST, open(FIRST, entries));
@@ -156,34 +164,42 @@ public final class InMemoryGroups implements LocalReplicas, AutoCloseable {
                 new Retention(100_000, 1 << 26),
                 new CommitOptions(
                     true, 100, 1 << 20, Duration.ZERO, 10_000, 1 << 26, Duration.ofSeconds(30)),
-                Long.MAX_VALUE,
-                new GivenValues(),
                 Long.MAX_VALUE),
-            state ->
-                log.replication(
-                    new StandaloneReplication(
-                        log,
-                        new StandaloneCluster(
-                            "n1", "1", state, () -> null, () -> null, System::nanoTime),
-                        InstantSource.system())),
-            new Uncached(),
-            RealTime.environment(InstantSource.system()),
-            watching,
-            WatchObserver.NONE);
+            new GroupPorts(
+                state ->
+                    log.replication(
+                        new StandaloneReplication(
+                            log,
+                            new StandaloneCluster(
+                                "n1", "1", state::view, () -> null, () -> null, System::nanoTime),
+                            InstantSource.system())),
+                new GivenValues(),
+                new Uncached()),
+            RealTime.environment(new Time()),
+            watching);
     try {
       var _ = group.start();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
     log.started();
-    group.store().open();
-    group.watches().start();
+    group.open();
     return group;
   }
 
   @Override
   public Group first() {
     return Objects.requireNonNull(groups.get(FIRST));
+  }
+
+  @Override
+  public ClusterState cluster() {
+    return new ClusterState(first(), () -> hold);
+  }
+
+  @Override
+  public Environment environment() {
+    return first().environment();
   }
 
   @Override
@@ -234,6 +250,18 @@ public final class InMemoryGroups implements LocalReplicas, AutoCloseable {
   public void close() {
     ticks.shutdownNow();
     watching.shutdownNow();
+  }
+
+  private final class Time implements StoreTime {
+    @Override
+    public Instant instant() {
+      return Instant.now();
+    }
+
+    @Override
+    public boolean givesDeadlines() {
+      return givesDeadlines;
+    }
   }
 
   /** Keeps a {@link StoredValue} as it was written, so that a test can make it unreadable. */

@@ -19,7 +19,8 @@ final class StandbyFollowerTest {
     try (InMemoryGroups groups = new InMemoryGroups()) {
       List<String> events = new CopyOnWriteArrayList<>();
       // Without a source, the first attempt of a step fails and is logged.
-      var follower = new StandbyFollower(groups, null, (_, _, _, _) -> events.add("attempt"));
+      var follower =
+          new StandbyFollower(groups.first(), groups, null, (_, _, _, _) -> events.add("attempt"));
       groups.duringChange =
           () -> {
             follower.run();

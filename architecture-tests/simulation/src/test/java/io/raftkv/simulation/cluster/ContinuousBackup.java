@@ -2,27 +2,18 @@ package io.raftkv.simulation.cluster;
 
 import io.raftkv.adapters.storage.codec.ChangeLogCodec;
 import io.raftkv.adapters.storage.offline.inspect.SnapshotContents;
-import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.archive.Archive;
-import io.raftkv.application.archive.ArchiveCatalog;
 import io.raftkv.application.archive.ArchiveSource;
-import io.raftkv.application.archive.Archiver;
 import io.raftkv.application.archive.Replay;
 import io.raftkv.application.archive.RestorePoints;
-import io.raftkv.application.backup.BackupSchedule;
-import io.raftkv.application.backup.ForkCheck;
 import io.raftkv.application.backup.RetentionPolicy;
-import io.raftkv.application.backup.StoreBackups;
-import io.raftkv.application.backup.StoreIdentity;
-import io.raftkv.application.group.Group;
-import io.raftkv.application.port.Environment;
 import io.raftkv.application.port.backup.BackupFormat;
 import io.raftkv.application.port.backup.BackupObserver;
-import io.raftkv.application.port.backup.BackupStore;
 import io.raftkv.application.port.backup.Decryptor;
 import io.raftkv.application.port.changelog.ChangeCodec;
 import io.raftkv.application.port.changelog.ChangeSource;
 import io.raftkv.application.port.log.ReplicatedState;
+import io.raftkv.bootstrap.core.BackupPorts;
 import io.raftkv.domain.changelog.KeyWrite;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
@@ -45,7 +36,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
@@ -61,9 +51,6 @@ public final class ContinuousBackup {
   private final PrefixRules rules;
   private final Duration window;
   private boolean hasFaults = true;
-
-  /** The parts of the backup that one server runs. */
-  record OfServer(BackupSchedule schedule, Archiver archiver) {}
 
   private record PlainFormat() implements BackupFormat {
     @Override
@@ -110,47 +97,16 @@ public final class ContinuousBackup {
     simulator.every(Duration.ofSeconds(3), this::checkRandomMoment);
   }
 
-  private OfServer create(Server server) {
-    Group first = server.first();
-    Environment environment = first.environment();
-    Cluster members = first.replication().cluster();
-    BackupStore bucket = new SimulatedBucket(files, server.process(), () -> hasFaults);
-    ArchiveCatalog catalog = new ArchiveCatalog(bucket, CODEC, window, first.replication().clock());
-    StoreIdentity identity =
-        new StoreIdentity(
-            () -> first.stateMachine().view().storeId(),
-            first.commit()::submit,
-            environment.secureRandom());
-    BackupSchedule schedule =
-        new BackupSchedule(
-            new StoreBackups(
-                bucket,
-                new PlainFormat(),
-                server.snapshots(),
-                new RetentionPolicy(1, 0),
-                environment,
-                identity,
-                new ForkCheck(server.changeLog(), false, environment.clock().instant()),
-                catalog),
-            Duration.ofSeconds(25),
-            environment,
-            members::leads,
-            new Unobserved(),
-            IOException::toString);
-    Archiver archiver =
-        new Archiver(
-            catalog,
-            server.changeLog(),
-            out -> out,
-            schedule,
-            () ->
-                members.leads()
-                    ? OptionalLong.of(first.replication().leaderTerm().current())
-                    : OptionalLong.empty(),
-            environment,
-            server::log,
-            IOException::toString);
-    return new OfServer(schedule, archiver);
+  private BackupPorts create(SimulatedProcess process) {
+    return new BackupPorts(
+        new SimulatedBucket(files, process, () -> hasFaults),
+        new PlainFormat(),
+        out -> out,
+        new RetentionPolicy(1, 0),
+        Duration.ofSeconds(25),
+        Optional.of(window),
+        new Unobserved(),
+        IOException::toString);
   }
 
   public void stopFaults() {

@@ -2,12 +2,7 @@ package io.raftkv.simulation.cluster;
 
 import io.raftkv.adapters.storage.cache.CaffeinePointReadCache;
 import io.raftkv.adapters.storage.cache.NoPointReadCache;
-import io.raftkv.application.access.ApiKeyUsage;
-import io.raftkv.application.access.UserAuth;
-import io.raftkv.application.account.AccountService;
-import io.raftkv.application.account.AdminBootstrap;
-import io.raftkv.application.account.AuthStore;
-import io.raftkv.application.account.RoleService;
+import io.raftkv.adapters.storage.codec.ChangeLogCodec;
 import io.raftkv.application.admission.Admission;
 import io.raftkv.application.admission.AdmissionControl;
 import io.raftkv.application.admission.SecurityGate;
@@ -22,85 +17,53 @@ import io.raftkv.application.api.admin.Standby;
 import io.raftkv.application.api.auth.Accounts;
 import io.raftkv.application.api.auth.Credentials;
 import io.raftkv.application.api.auth.Roles;
-import io.raftkv.application.batching.WriteTurns;
-import io.raftkv.application.budget.SharedLimit;
 import io.raftkv.application.clock.StoreClock;
 import io.raftkv.application.fairness.ClientRequest;
-import io.raftkv.application.fairness.Fairness;
 import io.raftkv.application.group.Group;
-import io.raftkv.application.health.DiskProbe;
+import io.raftkv.application.group.GroupPorts;
 import io.raftkv.application.health.HealthEvaluator;
-import io.raftkv.application.health.HealthMonitor;
-import io.raftkv.application.health.ReadWarmup;
 import io.raftkv.application.health.Readiness;
 import io.raftkv.application.health.SlowNodeRule;
-import io.raftkv.application.node.AuthMaintenance;
-import io.raftkv.application.node.ErasureSchedule;
 import io.raftkv.application.node.ErasureState;
-import io.raftkv.application.node.GroupMaintenance;
 import io.raftkv.application.node.NodeTasks;
-import io.raftkv.application.node.ShardMaintenance;
-import io.raftkv.application.port.Environment;
+import io.raftkv.application.port.GrowthObserver;
 import io.raftkv.application.port.ServerLog;
 import io.raftkv.application.port.auth.AuditLog;
 import io.raftkv.application.port.auth.AuthObserver;
 import io.raftkv.application.port.auth.RateLimiter;
-import io.raftkv.application.port.changelog.ChangeSource;
 import io.raftkv.application.port.log.LogStart;
 import io.raftkv.application.problem.Problem;
-import io.raftkv.application.shard.ShardServer;
-import io.raftkv.application.shard.ShardedStores;
-import io.raftkv.application.shard.backup.MergedChangeLog;
-import io.raftkv.application.shard.backup.ShardedSnapshots;
-import io.raftkv.application.shard.control.ShardAdminService;
-import io.raftkv.application.shard.control.ShardedCluster;
-import io.raftkv.application.shard.host.HostOptions;
-import io.raftkv.application.shard.host.ReplicaFactory;
-import io.raftkv.application.shard.host.ReplicaHost;
-import io.raftkv.application.shard.routing.AuthStatePropagator;
-import io.raftkv.application.shard.routing.ShardSpan;
 import io.raftkv.application.shard.rpc.ShardRequest;
 import io.raftkv.application.shard.rpc.ShardResponse;
-import io.raftkv.application.shard.watch.RangeFeedServer;
-import io.raftkv.application.shard.watch.ShardedWatches;
-import io.raftkv.application.standby.SiteCheck;
-import io.raftkv.application.standby.StandbyAuth;
-import io.raftkv.application.standby.StandbyFollower;
-import io.raftkv.application.standby.StandbyService;
 import io.raftkv.application.trace.RequestTrace;
 import io.raftkv.application.watch.WatchObserver;
+import io.raftkv.bootstrap.core.GroupAdapters;
+import io.raftkv.bootstrap.core.GroupSpec;
+import io.raftkv.bootstrap.core.NodeObserver;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.label.ChangeLabel;
-import io.raftkv.simulation.engine.SeededRandom;
-import io.raftkv.simulation.engine.SimulatedExecutor;
 import io.raftkv.simulation.engine.SimulatedProcess;
 import io.raftkv.simulation.engine.Simulator;
 import io.raftkv.simulation.log.NodeDisk;
 import io.raftkv.simulation.log.SimulatedGroup;
 import io.raftkv.simulation.log.SimulatedReplica;
-import io.raftkv.simulation.log.StoredSnapshot;
 import io.raftkv.simulation.model.SimulatedUser;
 import io.raftkv.testkit.access.NumberedTokens;
 import io.raftkv.testkit.access.PlainPasswords;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One run of a node's server: the real use cases over simulated ports. It is wired as {@code
- * bootstrap.wiring} does it, and runs the same {@link NodeTasks}.
- */
-public final class Server implements ReplicaFactory {
+/** One run of a node's server: the core modules over simulated ports. */
+public final class Server implements GroupAdapters {
   /** The API key of the first user. */
   public static final String ADMIN_KEY = "key-of-the-simulated-admin";
 
@@ -112,19 +75,9 @@ public final class Server implements ReplicaFactory {
   private final SimulatedProcess process;
   private final NodeDisk disk;
   private final StoreClock clock;
-  private final Environment environment;
-  private final SimulatedExecutor watching;
-  private final SharedLimit writes;
-  private final WriteTurns turns;
+  private final ServerComponent parts;
   private final Group first;
-  private final ReplicaHost host;
-  private final ShardServer shardServer;
-  private final ApiKeyUsage keyUsage;
-  private final AdmissionControl admission;
   private final Connections connections;
-  private final @Nullable ChangeSource otherSite;
-  private final StandbyFollower follower;
-  private final StandbyAuth standbyAuth;
   private final Map<Long, Supplier<String>> unanswered = new LinkedHashMap<>();
   private final ValueDisk values;
   private final ErasureState erasures;
@@ -138,89 +91,56 @@ public final class Server implements ReplicaFactory {
     this.settings = cluster.settings();
     this.process = process;
     this.disk = disk;
-    SeededRandom random = process.simulator().random();
     clock = StoreClock.of(process.name(), process.clock(), process::nanoTime);
+    clock.belongTo(() -> cluster.group(0).members().stream().filter(this::isVoter).toList());
     slowness = new SlowNodeRule(process.name());
-    environment = new Environment(clock, process, random, random);
-    watching = new SimulatedExecutor(process);
     values = new ValueDisk(cluster, this, disk);
     erasures = new ErasureState(values, this::log);
-    writes = new SharedLimit(settings.responseBytes());
-    turns =
-        new WriteTurns(
-            1, () -> process.nanoTime() / 1_000_000_000 % 4 == 0, process); // busy now and then
-
-    first = create(0, Map.of(), 0);
-    clock.belongTo(() -> cluster.group(0).members().stream().filter(this::isVoter).toList());
-    host =
-        new ReplicaHost(
-            first,
-            new HostOptions(
-                process.name(),
-                settings.history(),
-                settings.quotaBytes(),
-                settings.quotaBytes(),
-                100,
-                settings.entryBytes(),
-                64 << 20),
-            disk,
-            this,
-            new SimulatedShardTransport(cluster, process),
-            new ReplicaHost.Threads(
-                process.threads(), new SimulatedExecutor(process), process::start),
-            process::nanoTime,
-            this::log);
-    shardServer = new ShardServer(host, new RangeFeedServer(host, watching));
-    keyUsage = new ApiKeyUsage(first.stateMachine()::authState, first.commit());
-    otherSite = cluster.otherSite(process);
-    standbyAuth = new StandbyAuth(first, settings.hasUsers(), otherSite, this::log);
-    UserAuth access =
-        new UserAuth(
-            standbyAuth::requiresCredentials,
-            first.stateMachine()::authState,
-            new NumberedTokens(),
-            keyUsage,
-            new ShardedStores(host).in(host::map),
-            host.tenants(),
-            first.readGate(),
-            new ShardedWatches(host, watching, 4L * settings.valueBytes()),
-            AuditLog.NONE,
-            AuthObserver.NONE,
-            environment);
-    admission =
-        new AdmissionControl(access, RateLimiter.NONE, process, SecurityGate.OPEN, fairness());
+    parts =
+        DaggerServerComponent.factory()
+            .create(
+                cluster,
+                process,
+                settings.node(process, values.hasFiles()),
+                clock,
+                disk,
+                this,
+                erasures,
+                this::log,
+                new SimulatedShardTransport(cluster, process),
+                new NumberedTokens(),
+                new PlainPasswords(),
+                AuditLog.NONE,
+                AuthObserver.NONE,
+                RateLimiter.NONE,
+                SecurityGate.OPEN,
+                NodeObserver.NONE,
+                new ChangeLogCodec());
+    first = parts.first();
     connections = new Connections(process, settings.responseBytes());
-    follower = new StandbyFollower(host, otherSite, this::log);
   }
 
   @Override
-  public Group create(long shard, Map<String, String> initialMembers, int shards) {
-    SimulatedGroup log = cluster.group(shard);
-    if (initialMembers.containsKey(name()) && !disk.hasMember(shard)) {
-      log.bootstrap(name(), disk, initialMembers.keySet(), null);
+  public GroupPorts portsOf(GroupSpec spec) {
+    SimulatedGroup log = cluster.group(spec.id());
+    if (spec.initialMembers().containsKey(name()) && !disk.hasMember(spec.id())) {
+      log.bootstrap(name(), disk, spec.initialMembers().keySet(), null);
     }
-    SimulatedValues files = values.open(shard);
-    Group group =
-        new Group(
-            settings.group(shard, shards, files, writes, turns),
-            _ ->
-                new SimulatedReplica(
-                    log, process, disk, clock, this::condition, files::beforeSnapshot),
-            shard == 0 ? new CaffeinePointReadCache(1_000, Duration.ZERO) : new NoPointReadCache(),
-            environment,
-            watching,
-            new FailingWatchObserver(process.simulator()));
-    group.useClock(clock, shard == 0);
+    SimulatedValues files = values.open(spec.id());
+    return new GroupPorts(
+        _ ->
+            new SimulatedReplica(log, process, disk, clock, this::condition, files::beforeSnapshot),
+        files,
+        spec.isFirst() ? new CaffeinePointReadCache(1_000, Duration.ZERO) : new NoPointReadCache(),
+        new FailingWatchObserver(process.simulator()),
+        GrowthObserver.NONE);
+  }
+
+  @Override
+  public void created(GroupSpec spec, Group group) {
     if (name().hashCode() % 2 != 0) {
       group.stateMachine().sliceKeys(1); // the hashes compare its bulk removals with plain ones
     }
-    group.leaseExpirer().checkpointEvery(settings.leaseCheckpointInterval());
-    return group;
-  }
-
-  private Fairness fairness() {
-    return new Fairness(
-        settings.fairness(), range -> ShardSpan.estimateKeys(range, host), turns::isBusy, process);
   }
 
   /** Ends the run if a watch fails, which only a bug causes. */
@@ -235,11 +155,6 @@ public final class Server implements ReplicaFactory {
     public void failed(RuntimeException error) {
       simulator.fail(error);
     }
-  }
-
-  @Override
-  public Predicate<Collection<String>> removalCheck(long shard) {
-    return cluster.group(shard).removalCheck(process);
   }
 
   void log(ServerLog.Level level, Class<?> source, String message, @Nullable Throwable cause) {
@@ -262,17 +177,10 @@ public final class Server implements ReplicaFactory {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    first.store().open();
-    first.watches().start();
-    ReadWarmup reads = new ReadWarmup(first.readGate(), process::nanoTime);
-    Readiness readiness =
-        new Readiness(
-            host,
-            reads,
-            new HealthMonitor(host, SECOND, () -> false, () -> 0, DiskProbe.none()),
-            settings.hasUsers());
-    tasks(readiness, reads).start(new SimulatedTaskThreads(process));
-    readiness.enter(Readiness.Phase.SERVING);
+    first.open();
+    NodeTasks tasks = parts.tasks();
+    tasks.start(new SimulatedTaskThreads(process));
+    tasks.readiness().enter(Readiness.Phase.SERVING);
     process.every(SECOND, values::collect);
     compareClocks();
     process.every(
@@ -327,50 +235,6 @@ public final class Server implements ReplicaFactory {
     return clock;
   }
 
-  private NodeTasks tasks(Readiness readiness, ReadWarmup reads) {
-    Optional<ContinuousBackup.OfServer> backups = cluster.backupsOf(this);
-    return new NodeTasks(
-        host,
-        readiness,
-        new GroupMaintenance(host, reads, settings.historyRetention(), _ -> {}, this::log),
-        new AuthMaintenance(firstAdmin(), keyUsage, standby(), List.of(), this::log),
-        follower,
-        standbyAuth,
-        Optional.ofNullable(otherSite)
-            .map(
-                other ->
-                    new SiteCheck(
-                        host, changeLog(), other, settings.hasUsers(), this::log, process::start)),
-        Optional.of(
-            new ShardMaintenance(settings.balancer(), Duration.ofSeconds(5), _ -> {}, this::log)),
-        values.hasFiles()
-            ? Optional.of(
-                new ErasureSchedule(
-                    settings.eraseInterval(),
-                    erasures,
-                    host::all,
-                    clock,
-                    process::nanoTime,
-                    this::log))
-            : Optional.empty(),
-        backups.map(ContinuousBackup.OfServer::schedule),
-        backups.map(ContinuousBackup.OfServer::archiver));
-  }
-
-  private Optional<AdminBootstrap> firstAdmin() {
-    return settings.hasUsers()
-        ? Optional.of(
-            new AdminBootstrap(
-                first.stateMachine()::authState,
-                first.readGate(),
-                first.commit(),
-                new PlainPasswords(),
-                new AdminBootstrap.Secrets("password", ADMIN_KEY, false),
-                () -> first.replication().cluster().leadership().isLeader(),
-                environment))
-        : Optional.empty();
-  }
-
   /** Asks the other nodes for admission, as a node with {@code raft.join_addr} does. */
   private void joinWhileNoMember() {
     while (process.isAlive()) {
@@ -415,11 +279,11 @@ public final class Server implements ReplicaFactory {
   }
 
   @Nullable Group group(long id) {
-    return id == 0 ? first : host.of(id);
+    return parts.host().of(id);
   }
 
   List<Group> groups() {
-    return host.all();
+    return parts.host().all();
   }
 
   ValueDisk values() {
@@ -432,11 +296,11 @@ public final class Server implements ReplicaFactory {
   }
 
   CompletableFuture<ShardResponse> respond(ShardRequest request) {
-    return shardServer.respond(request);
+    return parts.shardServer().respond(request);
   }
 
   public AdmissionControl admission() {
-    return admission;
+    return parts.admission();
   }
 
   public Connections connections() {
@@ -444,24 +308,23 @@ public final class Server implements ReplicaFactory {
   }
 
   public Cluster members() {
-    return new ShardedCluster(first.replication().cluster(), () -> host);
+    return parts.members();
   }
 
   public Shards shards() {
-    return new ShardAdminService(host, settings.balancer(), this::note);
+    return parts.shards();
   }
 
   public Snapshots snapshots() {
-    return new ShardedSnapshots(
-        host, state -> StoredSnapshot.of(state).asSnapshot(), host.parallel());
+    return parts.snapshots();
   }
 
   ChangeLog changeLog() {
-    return new MergedChangeLog(host);
+    return parts.changes();
   }
 
   Standby standby() {
-    return new StandbyService(host, changeLog(), follower, this::log, process::start);
+    return parts.standby();
   }
 
   /** Runs a call that blocks on a thread of this server. */
@@ -470,24 +333,11 @@ public final class Server implements ReplicaFactory {
   }
 
   public Accounts accounts() {
-    return new AccountService(
-        authStore(), new PlainPasswords(), keyUsage, host.tenants(), environment);
+    return parts.accounts();
   }
 
   Roles roles() {
-    return new RoleService(authStore(), environment);
-  }
-
-  private AuthStore authStore() {
-    return new AuthStore(
-        settings.hasUsers(),
-        first.stateMachine()::authState,
-        first.commit(),
-        first.readGate(),
-        new AuthStatePropagator(host)::propagateToAll,
-        AuditLog.NONE,
-        environment.clock(),
-        first::givesCredentials);
+    return parts.roles();
   }
 
   public Credentials credentials(SimulatedUser user) {
@@ -518,7 +368,8 @@ public final class Server implements ReplicaFactory {
     Origin origin = new TrackedOrigin(ORIGIN.address(), true, ORIGIN.trace(), request, label);
     CompletableFuture<Optional<T>> reply =
         CompletableFuture.supplyAsync(
-                () -> admission.admit(credentials(user), origin, action, "request"), process.pool())
+                () -> admission().admit(credentials(user), origin, action, "request"),
+                process.pool())
             .thenCompose(decision -> admitted(user, decision, use));
     long number = requests++;
     unanswered.put(number, description);

@@ -5,10 +5,12 @@ import io.raftkv.application.budget.SharedLimit;
 import io.raftkv.application.fairness.FairnessOptions;
 import io.raftkv.application.group.GroupOptions;
 import io.raftkv.application.log.CommitOptions;
-import io.raftkv.application.port.log.ValueLog;
+import io.raftkv.application.shard.host.HostOptions;
 import io.raftkv.application.shard.placement.BalancerOptions;
+import io.raftkv.bootstrap.core.NodeOptions;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.simulation.engine.SeededRandom;
+import io.raftkv.simulation.engine.SimulatedProcess;
 import io.raftkv.simulation.log.LogOptions;
 import java.time.Duration;
 import java.util.List;
@@ -171,27 +173,38 @@ public record Settings(
         entryBytes(group), snapshotEvery, writeTimeout.multipliedBy(4).dividedBy(5));
   }
 
-  /** Returns the options of a group on a node that has so many shards. */
-  GroupOptions group(
-      long group, int shards, ValueLog values, SharedLimit writes, WriteTurns turns) {
-    long parts = 1L + shards;
-    return new GroupOptions(
-        new Retention(
-            history.revisions(),
-            history.bytes() / parts,
-            history.imageBytes() / parts,
-            history.bytes()),
-        new CommitOptions(
-            true,
-            batchCommands,
-            entryBytes(group) / 3,
-            Duration.ofMillis(1),
-            100,
-            writeTimeout,
-            writes,
-            turns),
-        quotaBytes,
-        values,
-        quotaBytes);
+  /** Returns the options of a server, which is busy now and then. */
+  NodeOptions node(SimulatedProcess process, boolean hasFiles) {
+    WriteTurns turns =
+        new WriteTurns(1, () -> process.nanoTime() / 1_000_000_000 % 4 == 0, process);
+    return new NodeOptions(
+        /* hasPeers= */ true,
+        new HostOptions(
+            process.name(), "", history, quotaBytes, quotaBytes, 100, entryBytes, 64 << 20),
+        new GroupOptions(
+            new Retention(
+                history.revisions(), history.bytes(), history.imageBytes(), history.bytes()),
+            new CommitOptions(
+                true,
+                batchCommands,
+                entryBytes(0) / 3,
+                Duration.ofMillis(1),
+                100,
+                writeTimeout,
+                new SharedLimit(responseBytes),
+                turns),
+            quotaBytes,
+            quotaBytes,
+            /* responseKeys= */ 10_000,
+            leaseCheckpointInterval(),
+            /* isShard= */ false,
+            /* followsClock= */ false),
+        /* shardBatchBytes= */ entryBytes / 3,
+        /* watchReadBytes= */ Long.MAX_VALUE,
+        /* fetchBytes= */ 4L * valueBytes,
+        historyRetention,
+        hasFiles ? eraseInterval : Duration.ZERO,
+        /* electionTimeout= */ Duration.ofSeconds(1),
+        fairness());
   }
 }

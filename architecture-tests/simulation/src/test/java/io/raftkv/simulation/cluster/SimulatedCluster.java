@@ -2,6 +2,7 @@ package io.raftkv.simulation.cluster;
 
 import io.raftkv.application.api.admin.Standby;
 import io.raftkv.application.port.changelog.ChangeSource;
+import io.raftkv.bootstrap.core.BackupPorts;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.VersionedValue;
@@ -33,7 +34,7 @@ public final class SimulatedCluster {
   private final SortedMap<String, Node> nodes = new TreeMap<>();
   private final SortedMap<Long, SimulatedGroup> groups = new TreeMap<>();
   private final CommitObserver observer;
-  private @Nullable Function<Server, ContinuousBackup.OfServer> backups;
+  private @Nullable Function<SimulatedProcess, BackupPorts> backups;
   private @Nullable Function<SimulatedProcess, ChangeSource> otherSite;
 
   /** Whether all nodes that start from now on keep values and history on disk. */
@@ -150,12 +151,12 @@ public final class SimulatedCluster {
   }
 
   /** Lets the servers that start from now on take backups. */
-  void backUpBy(Function<Server, ContinuousBackup.OfServer> factory) {
+  void backUpBy(Function<SimulatedProcess, BackupPorts> factory) {
     backups = factory;
   }
 
-  Optional<ContinuousBackup.OfServer> backupsOf(Server server) {
-    return Optional.ofNullable(backups).map(factory -> factory.apply(server));
+  Optional<BackupPorts> backupsOf(SimulatedProcess process) {
+    return Optional.ofNullable(backups).map(factory -> factory.apply(process));
   }
 
   /** Names the other site for the servers that start from now on. */

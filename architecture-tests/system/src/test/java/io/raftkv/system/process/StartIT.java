@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,6 +50,31 @@ final class StartIT {
       assertTrue(server.err().contains(part), server.err());
     }
     assertEquals("", server.out());
+  }
+
+  @Test
+  void aServerLoadsNoPartThatItsSettingsLeaveOut() throws Exception {
+    Path loaded = folder.resolve("classes.txt");
+    List<String> command =
+        List.of(
+            ServerProcess.javaHome().resolve("bin/java").toString(),
+            "-Xlog:class+load:file=" + loaded,
+            "-jar",
+            ServerProcess.JAR.toString(),
+            "--server.http-addr=127.0.0.1:0",
+            "--server.enable-grpc=false",
+            "--storage.data-dir=" + folder.resolve("data"));
+    try (ServerProcess server = ServerProcess.run(command, Map.of("AWS_CA_BUNDLE", ""))) {
+      assertEquals(404, status(server.awaitReady().resolve("/keys/k")));
+      assertEquals(0, server.terminate());
+    }
+    List<String> lines = Files.readAllLines(loaded);
+    assertTrue(lines.stream().anyMatch(line -> line.contains(".WriteGate ")));
+    Pattern unused =
+        Pattern.compile(
+            " (io\\.grpc|software\\.amazon|org\\.apache\\.ratis|io\\.raftkv\\.(protocol|adapters\\.grpc\\.(etcd|v1)"
+                + "|adapters\\.backup\\.\\w+BackupStore|application\\.shard\\.(placement|transfer)))[. ]");
+    assertEquals(List.of(), lines.stream().filter(unused.asPredicate()).toList());
   }
 
   @Test

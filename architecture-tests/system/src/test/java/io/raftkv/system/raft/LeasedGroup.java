@@ -7,14 +7,14 @@ import io.raftkv.adapters.storage.cache.NoPointReadCache;
 import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.group.GroupOptions;
+import io.raftkv.application.group.GroupPorts;
 import io.raftkv.application.lease.LeaseExpirer;
 import io.raftkv.application.log.CommitOptions;
 import io.raftkv.application.port.log.LogStart;
+import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.application.port.log.Replication;
 import io.raftkv.application.port.log.ValueLog;
-import io.raftkv.application.watch.WatchObserver;
 import io.raftkv.bootstrap.metrics.LeaseMeters;
-import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.testkit.time.RealTime;
 import java.io.IOException;
@@ -24,7 +24,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** A Raft group that serves, with a running lease expirer. */
 final class LeasedGroup implements AutoCloseable {
@@ -34,23 +33,19 @@ final class LeasedGroup implements AutoCloseable {
   private final Group group;
 
   /** Creates the group, which serves after {@link #start}. */
-  LeasedGroup(Function<Supplier<AppliedState>, Replication> replication) {
+  LeasedGroup(Function<ReplicatedState, Replication> replication) {
     GroupOptions options =
         new GroupOptions(
             new Retention(1_000, 1 << 20),
             new CommitOptions(
                 true, 100, 1 << 20, Duration.ZERO, 1_000, 1 << 24, Duration.ofSeconds(30)),
-            1 << 26,
-            ValueLog.NONE,
-            Long.MAX_VALUE);
+            1 << 26);
     group =
         new Group(
             options,
-            replication,
-            new NoPointReadCache(),
+            new GroupPorts(replication, ValueLog.NONE, new NoPointReadCache()),
             RealTime.environment(InstantSource.system()),
-            ticks,
-            WatchObserver.NONE);
+            ticks);
   }
 
   void start() throws IOException {

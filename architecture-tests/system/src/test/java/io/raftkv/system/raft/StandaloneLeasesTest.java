@@ -41,7 +41,7 @@ final class StandaloneLeasesTest extends LeasesContract {
                     new WalOptions(1 << 20, true, 1_000_000, true, 0),
                     WalObserver.NONE),
                 new StandaloneCluster(
-                    "n1", "test", state, () -> null, () -> null, System::nanoTime),
+                    "n1", "test", state::view, () -> null, () -> null, System::nanoTime),
                 InstantSource.system()));
   }
 

@@ -19,6 +19,7 @@ import io.raftkv.application.port.log.ReadBarrier;
 import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.application.port.log.ValueLog;
 import io.raftkv.application.store.ReplicatedStore;
+import io.raftkv.application.store.StoreOptions;
 import io.raftkv.bootstrap.time.SystemScheduler;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.state.StateMachine;
@@ -91,9 +92,8 @@ public final class StandaloneStore implements AutoCloseable {
             stateMachine,
             cache,
             SystemScheduler.environment(clock),
-            Long.MAX_VALUE,
             LeaseRenewer.NONE,
-            ValueLog.NONE);
+            new StoreOptions(Long.MAX_VALUE, ValueLog.NONE));
     store.open();
     return new StandaloneStore(log, store);
   }

@@ -49,7 +49,7 @@ public record ConnectionBudget(long openFiles, long wanted, int http, int grpc) 
             + (EtcdSettings.isEnabled(configuration) ? 1 : 0);
     long most = others == 0 ? room : room / 4 * (4 - others);
     long http =
-        configuration.value(EtcdSettings.ENABLE_HTTP)
+        configuration.value(Settings.ENABLE_HTTP)
             ? Math.clamp(most, Math.min(LEAST, wanted), wanted)
             : 0;
     long grpc = Math.clamp((room - http) / Math.max(1, others), Math.min(LEAST, wanted), wanted);

@@ -21,13 +21,6 @@ public final class EtcdSettings {
   public static final long TXN_OPS_MAX = 1_000_000;
   public static final long LEARNERS_MAX = 1_000;
 
-  public static final Setting<Boolean> ENABLE_HTTP =
-      TABLE.own(
-          "server.enable_http",
-          SettingType.BOOL,
-          "true",
-          "serve the HTTP API, with the console and RaftKV's own metrics");
-
   public static final Setting<List<ListenUrl>> LISTEN_URLS =
       TABLE.own(
           "etcd.listen_urls",
@@ -88,12 +81,6 @@ public final class EtcdSettings {
           SettingType.POSITIVE_DURATION,
           "20s",
           "how long a client may take to answer a ping");
-  public static final Setting<Long> BCRYPT_COST =
-      TABLE.shared(
-          "auth.bcrypt_cost",
-          SettingType.number("cost", 4, 31),
-          "10",
-          "the cost of new password hashes; each step doubles the time of a login");
   public static final Setting<Long> MAX_REQUEST_BYTES =
       TABLE.shared(
           "etcd.max_request_bytes",
@@ -254,9 +241,9 @@ public final class EtcdSettings {
     if (!configuration.value(METRICS_URLS).isEmpty()) {
       throw configuration.error(METRICS_URLS, "etcd's API is off; set etcd.listen_urls as well");
     }
-    if (!configuration.value(ENABLE_HTTP) && !configuration.value(Settings.ENABLE_GRPC)) {
+    if (!configuration.value(Settings.ENABLE_HTTP) && !configuration.value(Settings.ENABLE_GRPC)) {
       throw configuration.error(
-          ENABLE_HTTP,
+          Settings.ENABLE_HTTP,
           "no client could reach the node; set server.enable_grpc or etcd.listen_urls");
     }
   }

@@ -31,6 +31,13 @@ public final class Settings {
   public static final Setting<Boolean> ENABLE_GRPC =
       TABLE.own("server.enable_grpc", SettingType.BOOL, "true", "serve gRPC");
 
+  public static final Setting<Boolean> ENABLE_HTTP =
+      TABLE.own(
+          "server.enable_http",
+          SettingType.BOOL,
+          "true",
+          "serve the HTTP API, with the console and RaftKV's own metrics");
+
   public static final Setting<TrustedProxies> TRUSTED_PROXIES =
       TABLE.own(
           "server.trusted_proxies",
@@ -300,6 +307,13 @@ public final class Settings {
           SettingType.POSITIVE_DURATION,
           "1h0m0s",
           "how long a token is valid, in whole seconds");
+
+  public static final Setting<Long> BCRYPT_COST =
+      TABLE.shared(
+          "auth.bcrypt_cost",
+          SettingType.number("cost", 4, 31),
+          "10",
+          "the cost of new password hashes; each step doubles the time of a login");
 
   public static final Setting<String> ADMIN_KEY =
       TABLE.secret(

@@ -47,7 +47,7 @@ final class EtcdTranslation {
     settings.imply(Settings.RAFT_ENABLED, true);
     settings.imply(MemberSettings.STOP_WHEN_REMOVED, true);
     settings.imply(TlsSettings.START_IF_INVALID, true);
-    settings.imply(EtcdSettings.ENABLE_HTTP, false);
+    settings.imply(Settings.ENABLE_HTTP, false);
     settings.imply(Settings.ENABLE_GRPC, false);
     member();
     clients();
@@ -202,7 +202,7 @@ final class EtcdTranslation {
   private void logins() throws ConfigException {
     long cost = flags.number("bcrypt-cost");
     if (cost >= 4 && cost <= 31) {
-      settings.set("bcrypt-cost", EtcdSettings.BCRYPT_COST, cost);
+      settings.set("bcrypt-cost", Settings.BCRYPT_COST, cost);
     } else if (flags.has("bcrypt-cost")) {
       flags.warn("bcrypt-cost", "it is not between 4 and 31, so the default applies");
     }

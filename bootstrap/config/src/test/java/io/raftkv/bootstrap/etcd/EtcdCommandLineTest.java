@@ -46,7 +46,7 @@ final class EtcdCommandLineTest {
 
   @Test
   void withoutFlagsOnlyEtcdsPortsOpenOnLoopback() {
-    assertFalse(value("", EtcdSettings.ENABLE_HTTP));
+    assertFalse(value("", Settings.ENABLE_HTTP));
     assertFalse(value("", Settings.ENABLE_GRPC));
     assertEquals("[http://localhost:2379]", value("", EtcdSettings.LISTEN_URLS).toString());
     assertEquals("[localhost:2380]", value("", MemberSettings.LISTEN_ADDRS).toString());

@@ -49,7 +49,7 @@ final class PortsCheck implements Check {
   @Override
   public List<Finding> check() {
     Map<String, HostPort> addresses = new LinkedHashMap<>();
-    if (settings.value(EtcdSettings.ENABLE_HTTP)) {
+    if (settings.value(Settings.ENABLE_HTTP)) {
       addresses.put(Settings.HTTP_ADDR.name(), settings.value(Settings.HTTP_ADDR));
     }
     if (settings.value(Settings.ENABLE_GRPC)) {

@@ -48,7 +48,7 @@ final class SettingsCheck implements Check {
   private void access() {
     List<String> open = new ArrayList<>();
     HostPort http = settings.value(Settings.HTTP_ADDR);
-    if (settings.value(EtcdSettings.ENABLE_HTTP) && isOpen(http)) {
+    if (settings.value(Settings.ENABLE_HTTP) && isOpen(http)) {
       open.add(http.toString());
     }
     HostPort grpc = settings.value(Settings.GRPC_ADDR);

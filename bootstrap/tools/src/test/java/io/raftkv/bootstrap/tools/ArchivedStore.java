@@ -17,6 +17,7 @@ import io.raftkv.application.backup.ForkCheck;
 import io.raftkv.application.backup.RetentionPolicy;
 import io.raftkv.application.backup.StoreBackups;
 import io.raftkv.application.backup.StoreIdentity;
+import io.raftkv.application.clock.StoreTime;
 import io.raftkv.application.port.Environment;
 import io.raftkv.application.port.Scheduler;
 import io.raftkv.application.port.backup.BackupFormat;
@@ -107,8 +108,17 @@ final class ArchivedStore implements ChangeLog, Snapshots, BackupFormat, Backups
             place,
             CODEC,
             WINDOW,
-            environment.clock(),
-            age -> isTimeInDoubt ? -1 : now - age.toMillis());
+            new StoreTime() {
+              @Override
+              public Instant instant() {
+                return environment.clock().instant();
+              }
+
+              @Override
+              public long horizon(Duration age) {
+                return isTimeInDoubt ? -1 : now - age.toMillis();
+              }
+            });
     backups =
         new StoreBackups(
             place,

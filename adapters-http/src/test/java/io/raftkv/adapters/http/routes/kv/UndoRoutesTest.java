@@ -44,7 +44,7 @@ final class UndoRoutesTest extends HttpTestCase {
 
     assertEquals(Instant.ofEpochMilli(millis).toString(), json(get("/time")).get("time").asText());
 
-    server.live.store().checkTime(() -> false);
+    server.knowsTime = false;
     assertError(503, "recovering", get("/time"));
   }
 

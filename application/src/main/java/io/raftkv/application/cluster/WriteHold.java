@@ -1,4 +1,4 @@
-package io.raftkv.application.store;
+package io.raftkv.application.cluster;
 
 import io.raftkv.application.api.Refusal;
 
