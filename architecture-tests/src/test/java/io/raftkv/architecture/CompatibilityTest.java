@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.classfile.ClassFile;
 import java.lang.constant.ClassDesc;
+import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -71,6 +72,33 @@ final class CompatibilityTest {
     assertTrue(types.size() > 300, "only " + types.size() + " types were compared");
     List<String> breaks = breaks(types);
     assertTrue(breaks.isEmpty(), "docs/upgrades.md rules these out:\n" + String.join("\n", breaks));
+  }
+
+  /**
+   * A type that a public signature leads to must be listed, and is checked unless it says why not.
+   */
+  @Test
+  void theManualNamesAllTypesThatSignaturesLeadTo() throws IOException {
+    String manual = Files.readString(House.ROOT.resolve("docs/upgrades.md"));
+    String section =
+        manual.substring(
+            manual.indexOf("### Public Java types"), manual.indexOf("### Former names"));
+    Set<String> internal = new HashSet<>();
+    for (String name : PublicApi.signatures(House.ROOT).keySet()) {
+      String simple = name.replaceAll(".*/", "");
+      if (name.matches("io/raftkv/(domain|application(?!/(api|port)/))/[^$]*")
+          && !simple.equals("DomainOnly")) {
+        assertTrue(section.contains("`" + simple + "`"), "docs/upgrades.md lacks " + name);
+      }
+      if (PublicApi.isInternal(name)) {
+        internal.add(simple);
+        Path source =
+            House.ROOT.resolve(name.split("/", -1)[2] + "/src/main/java/" + name + ".java");
+        assertTrue(
+            Files.readString(source).contains("<p>Internal: "), "mark " + name + " as internal");
+      }
+    }
+    assertEquals(PublicApi.INTERNAL, internal);
   }
 
   @Test
@@ -132,7 +160,11 @@ final class CompatibilityTest {
     List<String> breaks = new ArrayList<>();
     for (JApiClass type : types.stream().filter(type -> type.getOldClass().isPresent()).toList()) {
       addBreaks(breaks, type, "", type);
-      addBreaks(breaks, type, " extends", type.getSuperclass());
+      if (type.getSuperclass().getOldSuperclass().stream()
+          .allMatch(old -> Modifier.isPublic(old.getModifiers()))) {
+        addBreaks(
+            breaks, type, " extends", type.getSuperclass()); // no program can name another one
+      }
       type.getInterfaces()
           .forEach(i -> addBreaks(breaks, type, " implements " + i.getFullyQualifiedName(), i));
       type.getConstructors().forEach(c -> addBreaks(breaks, type, ".<init>", c));
@@ -152,9 +184,12 @@ final class CompatibilityTest {
     }
   }
 
-  /** Returns whether users do not implement a type: it is sealed, or protoc implements it. */
+  /**
+   * Returns whether users do not implement a type: it is sealed or final, or protoc implements it.
+   */
   private static boolean isClosed(JApiClass type) {
     return type.getFullyQualifiedName().matches("io\\.raftkv\\.protocol\\..*OrBuilder")
+        || type.getOldClass().filter(old -> Modifier.isFinal(old.getModifiers())).isPresent()
         || type.getOldClass()
             .map(old -> old.getClassFile2().getAttribute("PermittedSubclasses"))
             .isPresent();

@@ -3,28 +3,39 @@ package io.raftkv.architecture;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.classfile.AccessFlags;
+import java.lang.classfile.Attributes;
 import java.lang.classfile.ClassBuilder;
 import java.lang.classfile.ClassElement;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
+import java.lang.classfile.ClassTransform;
 import java.lang.classfile.CodeModel;
 import java.lang.classfile.FieldModel;
 import java.lang.classfile.MethodModel;
 import java.lang.classfile.MethodTransform;
+import java.lang.classfile.attribute.InnerClassesAttribute;
 import java.lang.classfile.attribute.NestMembersAttribute;
 import java.lang.classfile.attribute.RecordAttribute;
 import java.lang.classfile.attribute.SourceFileAttribute;
+import java.lang.classfile.constantpool.Utf8Entry;
 import java.lang.module.ModuleDescriptor;
 import java.lang.reflect.AccessFlag;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipEntry;
@@ -36,19 +47,31 @@ import java.util.zip.ZipOutputStream;
  */
 final class PublicApi {
   /** The modules whose exported packages are public. Of application, only two parts are. */
-  private static final List<String> MODULES =
-      List.of(
-          "adapters-grpc/client",
-          "bootstrap/spring",
-          "adapters-grpc/client/testing",
-          "adapters-grpc/protocol",
-          "adapters-grpc/protocol/etcd",
-          "application",
-          "application/testkit",
-          "bootstrap/embedded");
+  private static final Pattern MODULES =
+      Pattern.compile(
+          "io\\.raftkv\\.(client(\\.spring|\\.testing)?|protocol.*|application|testkit|embedded)");
 
-  private static final Pattern INTERNAL =
+  private static final Pattern USE_CASES =
       Pattern.compile("io\\.raftkv\\.application\\.(?!(api|port)\\b).*");
+
+  /** The types that public signatures name, but whose own members may change. */
+  static final Set<String> INTERNAL =
+      Set.of(
+          "AdminBootstrap",
+          "ApiKeyUsage",
+          "AuthState",
+          "BlockStore",
+          "GroupCommit",
+          "HistoryPart",
+          "ReadGate",
+          "ReplicatedStore",
+          "StandbyFeed",
+          "StateImage",
+          "StateLoader",
+          "StateMachine",
+          "WatchHub");
+
+  private static final Pattern OWN_TYPE = Pattern.compile("io/raftkv/[\\w/$]+");
 
   /** Matches the files of named classes. Anonymous and local classes have a digit after a $. */
   private static final Pattern NAMED = Pattern.compile("(?!.*\\$\\d).*\\.class");
@@ -70,24 +93,11 @@ final class PublicApi {
    * because the classes resemble each other and shrink much more together.
    */
   static void write(Path root, OutputStream out) throws IOException {
-    Map<String, byte[]> signatures = new TreeMap<>();
-    for (String module : MODULES) {
-      Path classes = root.resolve(module).resolve("target/classes");
-      for (String name : publicPackages(classes)) {
-        try (Stream<Path> files = Files.list(classes.resolve(name.replace('.', '/')))) {
-          for (Path file : files.filter(PublicApi::isNamedClass).toList()) {
-            ClassModel type = CLASS_FILES.parse(file);
-            signatures.put(
-                type.thisClass().asInternalName() + ".class",
-                CLASS_FILES.transformClass(type, PublicApi::copySignature));
-          }
-        }
-      }
-    }
+    Map<String, byte[]> signatures = signatures(root);
     try (ZipOutputStream jar = new ZipOutputStream(out)) {
       jar.setLevel(Deflater.NO_COMPRESSION);
       for (Map.Entry<String, byte[]> type : signatures.entrySet()) {
-        ZipEntry entry = new ZipEntry(type.getKey());
+        ZipEntry entry = new ZipEntry(type.getKey() + ".class");
         entry.setTimeLocal(LocalDateTime.of(2000, 1, 1, 0, 0));
         jar.putNextEntry(entry);
         jar.write(type.getValue());
@@ -95,13 +105,83 @@ final class PublicApi {
     }
   }
 
-  private static List<String> publicPackages(Path classes) throws IOException {
-    byte[] descriptor = Files.readAllBytes(classes.resolve("module-info.class"));
-    return ModuleDescriptor.read(ByteBuffer.wrap(descriptor)).exports().stream()
-        .filter(exports -> !exports.isQualified())
+  /**
+   * Returns the types of the public packages, and all types that their signatures lead to, by their
+   * internal names. An {@link #INTERNAL} type has no members here.
+   */
+  static Map<String, byte[]> signatures(Path root) throws IOException {
+    TreeMap<String, Path> all = new TreeMap<>();
+    Deque<String> due = new ArrayDeque<>();
+    for (Path classes : compiledModules(root)) {
+      Set<String> packages = publicPackages(classes);
+      try (Stream<Path> files = Files.walk(classes)) {
+        for (Path file : files.filter(PublicApi::isNamedClass).toList()) {
+          String name = classes.relativize(file).toString().replace(".class", "");
+          all.put(name, file);
+          if (packages.contains(name.replaceFirst("/[^/]*$", "").replace('/', '.'))) {
+            due.add(name);
+          }
+        }
+      }
+    }
+    Map<String, byte[]> signatures = new TreeMap<>();
+    while (!due.isEmpty()) {
+      String name = due.remove();
+      Path file = all.get(name);
+      if (file != null && !signatures.containsKey(name)) {
+        ClassModel type = CLASS_FILES.parse(file);
+        byte[] copy =
+            isInternal(name)
+                ? CLASS_FILES.build(
+                    type.thisClass().asSymbol(), empty -> empty.withFlags(AccessFlag.PUBLIC))
+                : CLASS_FILES.transformClass(type, PublicApi::copySignature);
+        signatures.put(name, copy);
+        if (type.flags().has(AccessFlag.PUBLIC) && !isInternal(name)) {
+          namedBy(CLASS_FILES.parse(copy), all.navigableKeySet()).forEach(due::add);
+        }
+      }
+    }
+    return signatures;
+  }
+
+  static boolean isInternal(String name) {
+    return name.matches("io/raftkv/(domain|application)/.*")
+        && INTERNAL.contains(name.replaceAll(".*/", ""));
+  }
+
+  /** Returns the types in the signatures of a type's members, its supertypes and its cases. */
+  private static Stream<String> namedBy(ClassModel type, NavigableSet<String> all) {
+    String own = type.thisClass().asInternalName();
+    Stream<String> nested = all.subSet(own + "$", own + "%").stream();
+    ClassModel bare =
+        CLASS_FILES.parse(
+            CLASS_FILES.transformClass(
+                type, ClassTransform.dropping(part -> part instanceof InnerClassesAttribute)));
+    return Stream.concat(
+        nested,
+        StreamSupport.stream(bare.constantPool().spliterator(), false)
+            .filter(Utf8Entry.class::isInstance)
+            .flatMap(text -> OWN_TYPE.matcher(((Utf8Entry) text).stringValue()).results())
+            .map(MatchResult::group));
+  }
+
+  private static List<Path> compiledModules(Path root) throws IOException {
+    try (Stream<Path> files = Files.walk(root, 6)) {
+      return files
+          .filter(file -> file.endsWith("target/classes/module-info.class"))
+          .map(Path::getParent)
+          .toList();
+    }
+  }
+
+  private static Set<String> publicPackages(Path classes) throws IOException {
+    byte[] bytes = Files.readAllBytes(classes.resolve("module-info.class"));
+    ModuleDescriptor module = ModuleDescriptor.read(ByteBuffer.wrap(bytes));
+    return module.exports().stream()
+        .filter(exports -> MODULES.matcher(module.name()).matches() && !exports.isQualified())
         .map(ModuleDescriptor.Exports::source)
-        .filter(name -> !INTERNAL.matcher(name).matches())
-        .toList();
+        .filter(name -> !USE_CASES.matcher(name).matches())
+        .collect(Collectors.toSet());
   }
 
   private static boolean isNamedClass(Path file) {
@@ -110,13 +190,19 @@ final class PublicApi {
 
   private static void copySignature(ClassBuilder copy, ClassElement element) {
     switch (element) {
-      case MethodModel method when isVisible(method.flags()) ->
+      case MethodModel method when isVisible(method.flags()) && !isDomainOnly(method) ->
           copy.transformMethod(method, MethodTransform.dropping(part -> part instanceof CodeModel));
       case FieldModel field when isVisible(field.flags()) -> copy.with(field);
       case MethodModel _, FieldModel _ -> {}
       case NestMembersAttribute _, RecordAttribute _, SourceFileAttribute _ -> {}
       default -> copy.with(element);
     }
+  }
+
+  private static boolean isDomainOnly(MethodModel method) {
+    return method.findAttribute(Attributes.runtimeInvisibleAnnotations()).stream()
+        .flatMap(all -> all.annotations().stream())
+        .anyMatch(one -> one.className().equalsString("Lio/raftkv/domain/DomainOnly;"));
   }
 
   private static boolean isVisible(AccessFlags flags) {

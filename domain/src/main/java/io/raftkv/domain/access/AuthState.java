@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * <p>One thread changes the auth state while any number of threads read it. A reader sees each
  * entry completely, but several reads may see different moments. If this matters, it takes the
  * {@link #revision} first, and decides again if the revision has changed by the end.
+ *
+ * <p>Internal: any release may change its members.
  */
 public final class AuthState {
   /** The largest number of users. */
@@ -224,6 +226,11 @@ public final class AuthState {
             new RightsCache.Known(
                 key.scope().and(user.scope()),
                 Rights.of(key.role(), key.scope()).and(rights(user, at).rights())));
+  }
+
+  /** Works as {@link #apply(AccessChange, boolean)}, and keeps the last admin. */
+  public @Nullable AccessRefusal apply(AccessChange change) {
+    return apply(change, true);
   }
 
   /**

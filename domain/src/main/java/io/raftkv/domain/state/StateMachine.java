@@ -7,6 +7,7 @@ import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.changelog.ChangeCursor;
 import io.raftkv.domain.changelog.ChangeEvent;
+import io.raftkv.domain.changelog.GroupChanges;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
@@ -51,6 +52,8 @@ import org.jspecify.annotations.Nullable;
  * <p>One thread at a time calls {@link #apply}, in log order. Any thread may call the other
  * methods, unless they say otherwise. The {@link #view()} changes only after an entry has been
  * applied completely, so a reader at a view's revision never sees half a command.
+ *
+ * <p>Internal: any release may change its members.
  */
 public final class StateMachine {
   /**
@@ -320,6 +323,11 @@ public final class StateMachine {
   public GroupChangeLog changeLog() {
     checkWhole();
     return new GroupChangeLog(keys, view, role.endOfChanges());
+  }
+
+  /** Works as {@link GroupChangeLog#after(long, ChangeCursor, long)}, between two entries. */
+  public @Nullable GroupChanges changesAfter(long group, ChangeCursor place, long bytesMax) {
+    return changeLog().after(group, place, bytesMax);
   }
 
   /** Returns a place of this group with its time and hash, if this replica has reached it. */
