@@ -1,5 +1,5 @@
-# Runs .ci/run on each change, and the README's commands on other machines. For a tag such as v1.3.0, it runs all slices,
-# and then publishes the release. docs/hacking.md has the repository's settings that the first tag needs.
+# Runs .ci/run on each change, and the README's commands on other machines. Every night, and for a tag such as
+# v1.3.0, it runs all slices. A tag then publishes the release; docs/hacking.md has the settings that the first one needs.
 name: CI
 
 on:
@@ -7,6 +7,8 @@ on:
     branches: [main]
     tags: ["v[0-9]*"]
   pull_request:
+  schedule:
+    - cron: "17 2 * * *"
 
 permissions:
   contents: read
@@ -21,7 +23,7 @@ env:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 180
+    timeout-minutes: 300
     # The tests install Debian's packages, and create network namespaces and small disks.
     container:
       image: debian:12
@@ -43,7 +45,8 @@ jobs:
       - name: Run the checks
         env:
           HOME: /root # where Java looks, too
-          SLICE: ${{ github.ref_type == 'tag' && 'all' || '' }}
+          SLICE: ${{ (github.ref_type == 'tag' || github.event_name == 'schedule') && 'all' || '' }}
+          BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
         run: git config --global --add safe.directory "$PWD" && .ci/run
 
   readme:
