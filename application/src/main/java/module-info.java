@@ -22,6 +22,9 @@ module io.raftkv.application {
   exports io.raftkv.application.port.log;
   exports io.raftkv.application.trace;
 
+  // Not public, but used by the ports. The embedded server, which has no module, shares it.
+  exports io.raftkv.application.syntax;
+
   // Not public, but named by the signatures that the adapters export.
   exports io.raftkv.application.admission;
   exports io.raftkv.application.batching;
@@ -108,15 +111,6 @@ module io.raftkv.application {
   exports io.raftkv.application.store to
       io.raftkv.benchmarks,
       io.raftkv.bootstrap,
-      io.raftkv.testkit;
-  exports io.raftkv.application.syntax to
-      io.raftkv.adapters.grpc,
-      io.raftkv.adapters.grpc.etcd,
-      io.raftkv.adapters.http,
-      io.raftkv.adapters.raft,
-      io.raftkv.bootstrap,
-      io.raftkv.bootstrap.config,
-      io.raftkv.bootstrap.tools,
       io.raftkv.testkit;
   exports io.raftkv.application.txn to
       io.raftkv.bootstrap.tools;

@@ -126,6 +126,22 @@ final class ModulesTest {
                         module + " must not require " + other)));
   }
 
+  /** The embedded server lies in an unnamed module, which no qualified export can name. */
+  @Test
+  void packagesThatTheEmbeddedServerSharesAreExportedToAll() throws IOException {
+    String loader =
+        Files.readString(
+            House.ROOT.resolve(
+                "bootstrap/embedded/src/main/java/io/raftkv/embedded/ServerLoader.java"));
+    assertTrue(loader.contains("\"io.raftkv.application.port.\""));
+    for (ModuleDescriptor module : House.descriptors().values()) {
+      for (ModuleDescriptor.Exports exports : module.exports()) {
+        boolean isShared = loader.contains("\"" + exports.source() + ".\"");
+        assertTrue(!isShared || !exports.isQualified(), exports::toString);
+      }
+    }
+  }
+
   @Test
   void thePictureInTheDocumentsIsCurrent() throws IOException {
     StringBuilder picture = new StringBuilder(BEGIN).append("```mermaid\ngraph TD\n");
