@@ -562,7 +562,7 @@ final class FollowerAppender extends LogAppenderBase {
     boolean hasMore;
     synchronized (lock) {
       Request request = end(callId);
-      hasMore = isAccepted && advance(request, reply.getMatchIndex());
+      hasMore = isAccepted && advance(request, provenMatch(reply));
       if (logsDiffer && request != null) { // else an earlier request has had the same response
         clear();
         follower.setNextIndex(getNextIndexForInconsistency(request.first(), reply.getNextIndex()));
@@ -580,6 +580,16 @@ final class FollowerAppender extends LogAppenderBase {
     if (!keepsUp || hasAppendEntries() || awaitsCommit()) {
       notifyLogAppender();
     }
+  }
+
+  /**
+   * Returns the last entry that the response shows the follower to have. A follower refuses entries
+   * that it has committed or has in a snapshot, and so never confirms them; its commit index does.
+   * Only entries that this leader has committed count that way. The caller holds the lock.
+   */
+  private long provenMatch(AppendEntriesReplyProto reply) {
+    long committed = Math.min(reply.getFollowerCommit(), getRaftLog().getLastCommittedIndex());
+    return Math.max(reply.getMatchIndex(), Math.min(committed, getFollower().getNextIndex() - 1));
   }
 
   /** Spares a follower whose snapshot ends just before the log. Ratis would notify it for ever. */

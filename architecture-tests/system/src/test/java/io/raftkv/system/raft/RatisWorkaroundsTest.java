@@ -142,6 +142,21 @@ final class RatisWorkaroundsTest {
     applied(leader, put("k", 3));
   }
 
+  @Test
+  void aFollowerThatRefusesEntriesWhichItHasCanLeadWithoutAFurtherWrite() throws Exception {
+    startAll();
+    RaftGroup leader = nodes.get(nodes.leader()).node();
+    String follower = nodes.other(nodes.leader());
+    long index = applied(leader, put("k", 3)).index();
+    Replica replica = ((CurrentReplica) field(leader, "current").get(leader)).get();
+    TestNodes.await("it has applied", () -> nodes.get(follower).state().view().revision() == 1);
+    TestNodes.await("it has confirmed", () -> replica.followerIndexes().get(follower) >= index);
+
+    replica.forgetMatch(follower, index - 1); // as if a snapshot had brought it the entry
+
+    assertEquals(new ChangeReply.Done(follower), leader.cluster().transfer(follower).join());
+  }
+
   private static Field field(Object owner, String name) throws NoSuchFieldException {
     Field field = owner.getClass().getDeclaredField(name);
     field.setAccessible(true);
