@@ -97,7 +97,12 @@ final class Administration {
                         callIds.incrementAndGet(),
                         nodeId == null ? null : RaftPeerId.valueOf(nodeId),
                         timeout.toMillis())));
-    return result.whenComplete((_, _) -> Followers.endTransfer(replica));
+    return result.whenComplete(
+        (outcome, _) -> {
+          if (outcome instanceof AdminResult.Failed) {
+            Followers.endTransfer(replica);
+          }
+        });
   }
 
   /** Keeps the replica from standing for election as long as it is open. */
