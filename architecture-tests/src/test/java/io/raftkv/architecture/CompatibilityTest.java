@@ -2,7 +2,9 @@ package io.raftkv.architecture;
 
 import static japicmp.model.JApiCompatibilityChangeType.METHOD_ABSTRACT_ADDED_IN_IMPLEMENTED_INTERFACE;
 import static japicmp.model.JApiCompatibilityChangeType.METHOD_ADDED_TO_INTERFACE;
+import static japicmp.model.JApiCompatibilityChangeType.SUPERCLASS_REMOVED;
 import static java.lang.classfile.ClassFile.ACC_ABSTRACT;
+import static java.lang.classfile.ClassFile.ACC_FINAL;
 import static java.lang.classfile.ClassFile.ACC_INTERFACE;
 import static java.lang.classfile.ClassFile.ACC_PUBLIC;
 import static java.lang.constant.ConstantDescs.MTD_void;
@@ -19,16 +21,19 @@ import japicmp.model.JApiCompatibilityChange;
 import japicmp.model.JApiCompatibilityChangeType;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.classfile.ClassBuilder;
 import java.lang.classfile.ClassFile;
 import java.lang.constant.ClassDesc;
 import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipEntry;
@@ -111,19 +116,61 @@ final class CompatibilityTest {
         breaks(compare(before, now)));
   }
 
-  /** Returns a jar with one interface, whose methods have these names and flags. */
+  @Test
+  void aNewAbstractMethodBreaksOnlyAClassThatProgramsCanExtend() throws IOException {
+    int noBody = ACC_PUBLIC | ACC_ABSTRACT;
+    Map<String, Consumer<ClassBuilder>> types = new HashMap<>();
+    ClassDesc port = ClassDesc.of("Port");
+    types.put("Open", type -> type.withFlags(noBody).withInterfaceSymbols(port));
+    types.put("Final", type -> type.withFlags(ACC_PUBLIC | ACC_FINAL).withInterfaceSymbols(port));
+    types.put("Port", anInterface(Map.of()));
+    Path before = jar("before.jar", types);
+    types.put("Port", anInterface(Map.of("required", noBody)));
+    assertEquals(
+        List.of(
+            "Open: METHOD_ABSTRACT_ADDED_IN_IMPLEMENTED_INTERFACE",
+            "Port.required: METHOD_ADDED_TO_INTERFACE"),
+        breaks(compare(before, jar("now.jar", types))));
+  }
+
+  @Test
+  void aClassMayLoseOnlyASuperclassThatNoProgramCanName() throws IOException {
+    Map<String, Consumer<ClassBuilder>> types = new HashMap<>();
+    types.put("Hidden", type -> type.withFlags(0));
+    types.put("Named", type -> type.withFlags(ACC_PUBLIC));
+    types.put("Other", type -> type.withFlags(ACC_PUBLIC));
+    types.put("OfHidden", subclassOf("Hidden"));
+    types.put("OfNamed", subclassOf("Named"));
+    Path before = jar("before.jar", types);
+    types.put("OfHidden", subclassOf("Other"));
+    types.put("OfNamed", subclassOf("Other"));
+    assertEquals(
+        List.of("OfNamed extends: SUPERCLASS_REMOVED"),
+        breaks(compare(before, jar("now.jar", types))));
+  }
+
+  private static Consumer<ClassBuilder> subclassOf(String name) {
+    return type -> type.withFlags(ACC_PUBLIC).withSuperclass(ClassDesc.of(name));
+  }
+
+  /** Returns an interface whose methods have these names and flags. */
+  private static Consumer<ClassBuilder> anInterface(Map<String, Integer> methods) {
+    return type -> {
+      type.withFlags(ACC_PUBLIC | ACC_INTERFACE | ACC_ABSTRACT);
+      methods.forEach((name, flags) -> type.withMethod(name, MTD_void, flags, _ -> {}));
+    };
+  }
+
   private Path port(String file, Map<String, Integer> methods) throws IOException {
-    byte[] port =
-        ClassFile.of()
-            .build(
-                ClassDesc.of("Port"),
-                type -> {
-                  type.withFlags(ACC_PUBLIC | ACC_INTERFACE | ACC_ABSTRACT);
-                  methods.forEach((name, flags) -> type.withMethod(name, MTD_void, flags, _ -> {}));
-                });
+    return jar(file, Map.of("Port", anInterface(methods)));
+  }
+
+  private Path jar(String file, Map<String, Consumer<ClassBuilder>> types) throws IOException {
     try (ZipOutputStream jar = new ZipOutputStream(Files.newOutputStream(folder.resolve(file)))) {
-      jar.putNextEntry(new ZipEntry("Port.class"));
-      jar.write(port);
+      for (var type : types.entrySet()) {
+        jar.putNextEntry(new ZipEntry(type.getKey() + ".class"));
+        jar.write(ClassFile.of().build(ClassDesc.of(type.getKey()), type.getValue()));
+      }
     }
     return folder.resolve(file);
   }
@@ -160,11 +207,7 @@ final class CompatibilityTest {
     List<String> breaks = new ArrayList<>();
     for (JApiClass type : types.stream().filter(type -> type.getOldClass().isPresent()).toList()) {
       addBreaks(breaks, type, "", type);
-      if (type.getSuperclass().getOldSuperclass().stream()
-          .allMatch(old -> Modifier.isPublic(old.getModifiers()))) {
-        addBreaks(
-            breaks, type, " extends", type.getSuperclass()); // no program can name another one
-      }
+      addBreaks(breaks, type, " extends", type.getSuperclass());
       type.getInterfaces()
           .forEach(i -> addBreaks(breaks, type, " implements " + i.getFullyQualifiedName(), i));
       type.getConstructors().forEach(c -> addBreaks(breaks, type, ".<init>", c));
@@ -178,10 +221,18 @@ final class CompatibilityTest {
       List<String> breaks, JApiClass type, String name, JApiCompatibility part) {
     for (JApiCompatibilityChange change : part.getCompatibilityChanges()) {
       boolean compatible = change.isBinaryCompatible() && change.isSourceCompatible();
-      if (!compatible && !(NEW_ABSTRACT_METHOD.contains(change.getType()) && isClosed(type))) {
+      if (!compatible && canBeNoticed(type, change.getType())) {
         breaks.add(type.getFullyQualifiedName() + name + ": " + change.getType());
       }
     }
+  }
+
+  private static boolean canBeNoticed(JApiClass type, JApiCompatibilityChangeType change) {
+    if (change == SUPERCLASS_REMOVED) {
+      return type.getSuperclass().getOldSuperclass().stream()
+          .allMatch(old -> Modifier.isPublic(old.getModifiers()));
+    }
+    return !(NEW_ABSTRACT_METHOD.contains(change) && isClosed(type));
   }
 
   /**
