@@ -85,7 +85,8 @@ final class RatisWorkaroundsTest {
   }
 
   private static AppendReply.Applied applied(ReplicatedLog log, Command command) {
-    return assertInstanceOf(AppendReply.Applied.class, log.append(batch(command)).join());
+    AppendReply reply = log.append(batch(command)).join();
+    return assertInstanceOf(AppendReply.Applied.class, reply, reply::toString);
   }
 
   @Test
