@@ -1,26 +1,20 @@
 package io.raftkv.benchmarks.cluster;
 
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One server or a cluster, each node in its own process. For use by one thread. */
-public abstract class Servers implements AutoCloseable {
+/** One server or a cluster that speaks HTTP and gRPC. For use by one thread. */
+public abstract class Servers extends Processes {
   /** The number of nodes in the usual cluster. */
   public static final int NODES = 3;
 
@@ -31,21 +25,13 @@ public abstract class Servers implements AutoCloseable {
   private static final String VALUE = "x".repeat(100);
 
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
-  private static final long POLL_MILLIS = 20;
-  private static final Duration NODE_TIMEOUT = Duration.ofSeconds(90);
   private static final Duration HEALTH_INTERVAL = Duration.ofMillis(100);
 
-  private final Path folder;
   private final int[] clientPorts;
   private final int[] peerPorts;
   private final GrpcLoad grpc;
-  private final List<Process> processes = new ArrayList<>();
   private final @Nullable Certificates certificates;
   private final HttpClient http;
-  private final ThreadCounter compilers = ThreadCounter.compilerMillis();
-  private final ThreadCounter wakeUps = ThreadCounter.wakeUps();
-  private Map<String, String> variables = Map.of();
-  private Duration cpuOfEnded = Duration.ZERO;
   private int leader;
 
   /**
@@ -55,10 +41,10 @@ public abstract class Servers implements AutoCloseable {
    * @param certificates the certificates for mutual TLS with clients and peers, or null for no TLS
    */
   Servers(Path folder, int count, @Nullable Certificates certificates) {
+    super(folder, count);
     HttpClient.Builder client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
     http = (certificates == null ? client : client.sslContext(certificates.context())).build();
     this.certificates = certificates;
-    this.folder = folder;
     clientPorts = new int[count];
     peerPorts = new int[count];
     grpc = new GrpcLoad(folder);
@@ -68,14 +54,13 @@ public abstract class Servers implements AutoCloseable {
     }
   }
 
-  /** Returns the name of the kind of server, for tables. */
-  abstract String name();
-
-  /** Returns the command that starts a node. */
-  abstract List<String> command(int node);
-
   /** Returns the leader that a node knows, or a negative number if the node knows none. */
   abstract int leaderKnownTo(int node) throws IOException, InterruptedException;
+
+  @Override
+  boolean serves(int node) throws IOException, InterruptedException {
+    return leaderKnownTo(node) >= 0;
+  }
 
   /** Puts a load on a node with the server's usual load generator. */
   abstract Generated load(Operation.Kind kind, int node, int concurrent, int seconds)
@@ -111,10 +96,6 @@ public abstract class Servers implements AutoCloseable {
     return grpc.run(grpcUri(node), call(kind), connections, streams, seconds);
   }
 
-  public final int count() {
-    return clientPorts.length;
-  }
-
   /** Returns what the servers have counted so far. */
   public abstract Shared counters() throws IOException, InterruptedException;
 
@@ -125,15 +106,14 @@ public abstract class Servers implements AutoCloseable {
 
   /** Works as {@link #start()}, with more variables in the environment of the nodes. */
   void start(Map<String, String> variables) throws IOException, InterruptedException {
-    this.variables = variables;
     long began = System.nanoTime();
-    launchAll();
+    launchAll(variables);
     while (!isReady()) {
       checkAlive();
       if (System.nanoTime() - began > TIMEOUT.toNanos()) {
         throw new IllegalStateException(name() + " found no leader within " + TIMEOUT);
       }
-      var _ = processes.getFirst().waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
+      Thread.sleep(POLL);
     }
   }
 
@@ -145,46 +125,14 @@ public abstract class Servers implements AutoCloseable {
 
   /** Works as {@link #startCold()}, with more variables in the environment of the nodes. */
   public void startCold(Map<String, String> variables) throws IOException, InterruptedException {
-    this.variables = variables;
-    startCold();
+    launchAll(variables);
+    awaitHealthy();
   }
 
   /** Starts a node that has ended, and waits until all nodes are healthy. */
   public void startAgain(int node) throws IOException, InterruptedException {
-    processes.set(node, launch(node, List.of(), variables));
+    launchAgain(node);
     awaitHealthy();
-  }
-
-  private void launchAll() throws IOException {
-    processes.clear();
-    for (int node = 0; node < count(); node++) {
-      processes.add(launch(node, List.of(), variables));
-    }
-  }
-
-  /** Starts a node's process with more flags and variables, and does not wait for the node. */
-  Process launch(int node, List<String> flags, Map<String, String> variables) throws IOException {
-    Files.createDirectories(folder);
-    ProcessBuilder builder =
-        new ProcessBuilder(Stream.concat(command(node).stream(), flags.stream()).toList())
-            .redirectErrorStream(true)
-            .redirectOutput(Redirect.appendTo(logOf(node).toFile()));
-    builder.environment().keySet().removeIf(name -> name.matches("(RAFTKV|ETCD)_.*"));
-    builder.environment().putAll(variables);
-    return builder.start();
-  }
-
-  private Path logOf(int node) {
-    return folder.resolve(nameOf(node) + ".log");
-  }
-
-  /** Fails if a node has ended. The message holds the node's log. */
-  public void checkAlive() throws IOException {
-    for (int node = 0; node < count(); node++) {
-      if (!processes.get(node).isAlive()) {
-        throw new IllegalStateException(name() + " ended: " + Files.readString(logOf(node)));
-      }
-    }
   }
 
   private void awaitHealthy() throws IOException, InterruptedException {
@@ -209,24 +157,19 @@ public abstract class Servers implements AutoCloseable {
     }
   }
 
-  /** Stops a node with SIGTERM, and waits for its end. */
-  public void stop(int node) throws IOException, InterruptedException {
-    end(List.of(processes.get(node)), Process::destroy);
-  }
-
   /** Kills the current leader, waits for its end, and returns its number. */
   public int crashLeader() throws IOException, InterruptedException {
     int node = currentLeader();
-    end(List.of(processes.get(node)), Process::destroyForcibly);
+    crash(node);
     return node;
   }
 
   /** Kills a follower, and returns the time from its new start to its first linearizable read. */
   public Duration crashAndRestartFollower() throws IOException, InterruptedException {
     int node = (currentLeader() + 1) % count();
-    end(List.of(processes.get(node)), Process::destroyForcibly);
+    crash(node);
     long began = System.nanoTime();
-    processes.set(node, launch(node, List.of(), variables));
+    launchAgain(node);
     awaitSuccess(
         HttpRequest.newBuilder(etcdUri(node).resolve("/v3/kv/range"))
             .POST(HttpRequest.BodyPublishers.ofString("{\"key\":\"AA==\"}")));
@@ -240,29 +183,6 @@ public abstract class Servers implements AutoCloseable {
       throw new IllegalStateException(name() + " has no leader");
     }
     return node;
-  }
-
-  /** Kills all nodes at once, and waits for their end. */
-  public void crashAll() throws IOException, InterruptedException {
-    end(processes, Process::destroyForcibly);
-  }
-
-  /**
-   * Ends processes and keeps their processor time, including that of the shutdown. Linux adds this
-   * time to the parent's counter, so no other child process may end meanwhile.
-   */
-  private void end(List<Process> ending, Consumer<Process> signal)
-      throws IOException, InterruptedException {
-    checkAlive();
-    double before = CpuClock.childrenSeconds();
-    ending.forEach(signal);
-    for (Process process : ending) {
-      if (!process.waitFor(NODE_TIMEOUT)) {
-        throw new IllegalStateException(name() + " has not ended within " + NODE_TIMEOUT);
-      }
-    }
-    double seconds = CpuClock.childrenSeconds() - before;
-    cpuOfEnded = cpuOfEnded.plusMillis(Math.round(seconds * 1e3));
   }
 
   private boolean isReady() throws InterruptedException {
@@ -300,78 +220,6 @@ public abstract class Servers implements AutoCloseable {
   /** Returns the node to which requests of the operation go. */
   int nodeFor(Operation operation) {
     return operation.atLeader() ? leader : (leader + 1) % count();
-  }
-
-  /** Lets the servers run for this time. */
-  void runFor(Duration time) throws InterruptedException {
-    if (processes.getFirst().waitFor(time)) {
-      throw new IllegalStateException(name() + " has ended");
-    }
-  }
-
-  /** Returns the processor time of all nodes, including their processes before a restart. */
-  public Duration cpu() {
-    return processes.stream()
-        .map(process -> process.info().totalCpuDuration().orElse(Duration.ZERO))
-        .reduce(cpuOfEnded, Duration::plus);
-  }
-
-  /** Returns the part of {@link #cpu} that JIT compilers used. All nodes must be running. */
-  public Duration compilerCpu() throws IOException {
-    return Duration.ofMillis(compilers.read(processes));
-  }
-
-  /** Returns the voluntary context switches of all nodes, which must be running. */
-  double wakeUps() throws IOException {
-    return (double) wakeUps.read(processes);
-  }
-
-  /** Returns the resident memory of all nodes. */
-  public long residentBytes() throws IOException {
-    return 1024 * status("VmRSS:").getSum();
-  }
-
-  /** Returns the most memory that any node has had resident since its start. */
-  public long peakResidentBytes() throws IOException {
-    return 1024 * status("VmHWM:").getMax();
-  }
-
-  /** Returns the mean number of a node's threads in the operating system. */
-  long threads() throws IOException {
-    return Math.round(status("Threads:").getAverage());
-  }
-
-  private LongSummaryStatistics status(String field) throws IOException {
-    LongSummaryStatistics nodes = new LongSummaryStatistics();
-    for (Process process : processes) {
-      nodes.accept(
-          Files.readAllLines(Path.of("/proc/" + process.pid() + "/status")).stream()
-              .filter(line -> line.startsWith(field))
-              .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
-              .findFirst()
-              .orElseThrow());
-    }
-    return nodes;
-  }
-
-  /** Returns the size of the objects in a node's JVM after a full collection. */
-  public long liveHeapBytes(int node) throws InterruptedException {
-    String jcmd = Path.of(System.getProperty("java.home"), "bin/jcmd").toString();
-    String pid = Long.toString(processes.get(node).pid());
-    String histogram = Program.output(List.of(jcmd, pid, "GC.class_histogram")).strip();
-    return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1));
-  }
-
-  public List<Long> pids() {
-    return processes.stream().map(Process::pid).toList();
-  }
-
-  String nameOf(int node) {
-    return "n" + (node + 1);
-  }
-
-  public Path folder() {
-    return folder;
   }
 
   /** Returns the certificates, or null if the nodes use no TLS. */
@@ -435,25 +283,9 @@ public abstract class Servers implements AutoCloseable {
     return Math.round(sum / count());
   }
 
-  /** Ends all nodes at once, without the transfers of leadership that a stop tries. */
-  public void kill() {
-    processes.forEach(Process::destroyForcibly);
-  }
-
-  /** Stops all nodes with SIGTERM, and after a minute with SIGKILL. */
   @Override
   public void close() {
     http.shutdownNow();
-    processes.forEach(Process::destroy);
-    for (Process process : processes) {
-      try {
-        if (process.waitFor(1, TimeUnit.MINUTES)) {
-          continue;
-        }
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      }
-      process.destroyForcibly();
-    }
+    super.close();
   }
 }
