@@ -3,7 +3,7 @@ MVN ?= $(if $(shell command -v mvn),mvn,./mvnw) -B -ntp
 REPORT ?= target/benchmarks.md
 DOCS ?=
 # The parts of bench-goals to run.
-SECTIONS ?= machine kubernetes everyday control-plane claims jmh one-key check-perf shards-goals restart
+SECTIONS ?= machine kubernetes everyday control-plane claims jmh one-key check-perf shards-goals restart zookeeper
 VERSION = $(shell sed -n 's|.*<version>\(.*\)</version>.*|\1|p' pom.xml | head -1)
 DIST = bootstrap/target/dist/raftkv-$(VERSION)
 
@@ -32,7 +32,7 @@ SEEDED = $(MVN) -q test -am -Draftkv.quiet=false -Dsurefire.failIfNoSpecifiedTes
 	bench-grpc bench-grpc-quick bench-etcd bench-etcd-quick bench-goals bench-goals-quick test-coverage \
 	test-operations certs raft-cluster raft-cluster-stop docker-up docker-down dist packages lint verify fix clean \
 	build-server build-cli install test-race release test-etcd-suites test-mutations test-damage \
-	bench-sick-nodes test-swaps qualify
+	bench-sick-nodes bench-zookeeper test-swaps qualify
 
 build:              ## build bin/kvstore, bin/kvcli and bin/raftkv, if a source has changed
 	$(MVN) -q -Prun -Draftkv.flags=--version
@@ -129,6 +129,8 @@ bench-etcd: dist    ## compare with etcd through etcd's API, for twenty minutes
 	SECTIONS="machine control-plane" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
 bench-etcd-quick: dist  ## the same in two minutes, only to see that the benchmark works
 	SECTIONS="machine control-plane" DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)
+bench-zookeeper: dist  ## compare with ZooKeeper, each through its Java client, for six minutes
+	SECTIONS="machine zookeeper" DOCS= bootstrap/benchmarks/run.sh full $(REPORT)
 bench-shards: dist  ## measure what busy and idle shards cost, for a few minutes
 	SECTIONS="machine shards-goals" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
 bench-shards-quick: dist  ## the same, but short, only to see that the benchmark works

@@ -10,6 +10,14 @@
   <artifactId>raftkv-benchmarks</artifactId>
   <name>RaftKV benchmarks</name>
 
+  <properties>
+    <curator.version>5.9.0</curator.version>
+    <zookeeper.version>3.9.6</zookeeper.version>
+    <!-- The versions in ZooKeeper's distribution. -->
+    <dropwizard.version>4.1.12.1</dropwizard.version>
+    <snappy.version>1.1.10.5</snappy.version>
+  </properties>
+
   <dependencies>
     <!--
       The benchmarks start the server as a process, so it must be built first. It also brings the logging for the
@@ -17,8 +25,27 @@
     -->
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bootstrap</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-storage</artifactId></dependency>
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-client</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
+    <dependency>
+      <groupId>org.apache.zookeeper</groupId><artifactId>zookeeper</artifactId><version>${zookeeper.version}</version>
+      <exclusions>
+        <exclusion><groupId>ch.qos.logback</groupId><artifactId>*</artifactId></exclusion>
+        <exclusion><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId></exclusion>
+        <exclusion><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.curator</groupId><artifactId>curator-recipes</artifactId><version>${curator.version}</version>
+      <exclusions>
+        <exclusion><groupId>org.apache.zookeeper</groupId><artifactId>zookeeper</artifactId></exclusion>
+        <exclusion><groupId>com.google.guava</groupId><artifactId>guava</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+    <!-- ZooKeeper's server needs these two, but its POM leaves them to the distribution. -->
+    <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><version>${dropwizard.version}</version><scope>runtime</scope></dependency>
+    <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>${snappy.version}</version><scope>runtime</scope></dependency>
   </dependencies>
 
   <build>
@@ -27,6 +54,10 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
+          <!-- The two jars of ZooKeeper share packages, and so must stay on the class path. -->
+          <compilerArgs combine.children="append">
+            <arg>--add-reads=io.raftkv.benchmarks=ALL-UNNAMED</arg>
+          </compilerArgs>
           <annotationProcessorPaths>
             <path><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><version>${jmh.version}</version></path>
           </annotationProcessorPaths>

@@ -8,11 +8,11 @@
 #              SECTIONS   the parts to run; by default all of one node: machine jmh one-node;
 #                         "machine cluster" for HTTP on three nodes,
 #                         "machine kubernetes everyday control-plane claims jmh one-key check-perf shards-goals
-#                         restart" for the goals,
+#                         restart zookeeper" for the goals,
 #                         "machine history history-watch history-cpu" for the history, "overload" for fairness
 #              KEYS, FIRST, SECOND  the history's keys, and its two numbers of updates
 #              BASELINE             the distribution with which history-cpu compares
-#              ROUNDS               the rounds of history-cpu, kubernetes and overload
+#              ROUNDS               the rounds of history-cpu, kubernetes, overload and zookeeper
 #              CASES, SIDES         the cases of overload or control-plane; the stores of overload: raftkv, etcd
 #              VARIANT    NAME=value: everyday and control-plane compare RaftKV with this variable and without it
 #              LOAD       the program in control-plane, if it is built already
@@ -46,7 +46,7 @@ programs=
 for name in $sections; do
   case $name in
     history-cpu) [ -x "${BASELINE:-}/bin/kvstore" ] || fail "history-cpu needs another distribution in BASELINE" ;;
-    machine | jmh | history | history-watch) ;;
+    machine | jmh | history | history-watch | zookeeper) ;;
     overload) [ "${SIDES:-}" = raftkv ] || programs="$programs etcd" ;;
     everyday | control-plane | claims) [ -n "${VARIANT:-}" ] || programs="$programs etcd" ;;
     *) programs="etcd wrk" ;;

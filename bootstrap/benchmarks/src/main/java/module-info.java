@@ -1,10 +1,11 @@
-/** Benchmarks of the store in one process, and of servers beside etcd. */
+/** Benchmarks of the store in one process, and of servers beside etcd and ZooKeeper. */
 @org.jspecify.annotations.NullMarked
 module io.raftkv.benchmarks {
   requires HdrHistogram;
   requires io.raftkv.adapters.storage;
   requires io.raftkv.application;
   requires io.raftkv.bootstrap;
+  requires io.raftkv.client;
   requires java.net.http;
   requires jmh.core;
   requires static transitive org.jspecify;

@@ -15,6 +15,7 @@ import io.raftkv.benchmarks.controlplane.OverloadGoals;
 import io.raftkv.benchmarks.micro.Microbenchmarks;
 import io.raftkv.benchmarks.report.Effort;
 import io.raftkv.benchmarks.report.Machine;
+import io.raftkv.benchmarks.zookeeper.ZooKeeperComparison;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.locks.LockSupport;
@@ -51,6 +52,7 @@ public final class Benchmarks {
           case "shards-goals" -> ShardGoals.section(effort);
           case "check-perf" -> CheckPerf.section();
           case "overload" -> OverloadGoals.section(effort);
+          case "zookeeper" -> ZooKeeperComparison.section(effort);
           case "restart" -> LargeRestart.section(effort);
           case "history" -> HistoryGoals.growth(effort);
           case "history-watch" -> HistoryGoals.watches(effort);

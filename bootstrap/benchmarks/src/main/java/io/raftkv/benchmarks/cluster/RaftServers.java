@@ -28,7 +28,7 @@ public final class RaftServers extends Servers {
   private final int[] grpcPorts;
   private final int[] etcdPorts; // empty if the nodes do not serve etcd's API
 
-  RaftServers(Path folder, int count) {
+  public RaftServers(Path folder, int count) {
     this(distribution(), folder, count, 0, null);
   }
 
@@ -140,7 +140,7 @@ public final class RaftServers extends Servers {
   }
 
   @Override
-  URI grpcUri(int node) {
+  public URI grpcUri(int node) {
     return URI.create(scheme() + "127.0.0.1:" + grpcPorts[node]);
   }
 

@@ -1,0 +1,53 @@
+package io.raftkv.benchmarks.zookeeper;
+
+import io.raftkv.benchmarks.report.Goal;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** The loads of the comparison, with their goals for the rate and for the servers' CPU time. */
+enum Load {
+  PUTS("puts, 64 under way", 64, Goal.ratioAtLeast(1.5), Goal.ratioAtMost(0.8)),
+  LONE_PUTS("puts, one at a time", 1, Goal.ratioAtLeast(1), Goal.ratioAtMost(1)),
+  LOCKS("a free lock, taken and released", 1, Goal.ratioAtLeast(1), Goal.NONE),
+  GETS("linearizable gets, 64 under way", 64, Goal.NONE, Goal.NONE),
+  STALE_GETS("stale gets, 64 under way", 64, Goal.NONE, Goal.NONE);
+
+  static final int KEYS = 10_000;
+  private static final int VALUE_BYTES = 100;
+
+  final String title;
+  final int underWay;
+  final Goal rate;
+  final Goal cpu;
+
+  Load(String title, int underWay, Goal rate, Goal cpu) {
+    this.title = title;
+    this.underWay = underWay;
+    this.rate = rate;
+    this.cpu = cpu;
+  }
+
+  static String key(int number) {
+    return "/key-" + number;
+  }
+
+  static byte[] newValue() {
+    byte[] value = new byte[VALUE_BYTES];
+    ThreadLocalRandom.current().nextBytes(value);
+    return value;
+  }
+
+  /** Sends one request. Blocks only for a lock, which neither client takes asynchronously. */
+  CompletableFuture<?> send(NodeClient client) {
+    String key = key(ThreadLocalRandom.current().nextInt(KEYS));
+    return switch (this) {
+      case PUTS, LONE_PUTS -> client.put(key, newValue());
+      case GETS -> client.get(key);
+      case STALE_GETS -> client.getStale(key);
+      case LOCKS -> {
+        client.lockAndRelease("/lock");
+        yield CompletableFuture.completedFuture(null);
+      }
+    };
+  }
+}

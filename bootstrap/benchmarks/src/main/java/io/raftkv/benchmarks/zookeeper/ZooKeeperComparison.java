@@ -1,0 +1,114 @@
+package io.raftkv.benchmarks.zookeeper;
+
+import io.raftkv.benchmarks.cluster.Processes;
+import io.raftkv.benchmarks.cluster.RaftServers;
+import io.raftkv.benchmarks.cluster.Servers;
+import io.raftkv.benchmarks.cluster.ZooKeeperServers;
+import io.raftkv.benchmarks.report.Effort;
+import io.raftkv.benchmarks.report.Goal;
+import io.raftkv.benchmarks.report.GoalTable;
+import io.raftkv.benchmarks.report.Rounds;
+import io.raftkv.benchmarks.store.WorkFolder;
+import io.raftkv.benchmarks.zookeeper.Clients.Round;
+import io.raftkv.client.RaftKvClient;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ToDoubleFunction;
+
+/** Runs both clusters at the same time, and measures them in turns. */
+public final class ZooKeeperComparison {
+  /** The time between a start and the reading of the nodes' memory. */
+  private static final Duration SETTLING = Duration.ofSeconds(3);
+
+  private final Effort effort;
+  private final RaftServers ours;
+  private final ZooKeeperServers theirs;
+  private final GoalTable table = new GoalTable("ZooKeeper");
+
+  private record Start(double seconds, double megabytes) {}
+
+  /** The results of both stores in all rounds. */
+  private record Results<T>(List<T> ours, List<T> theirs) {}
+
+  private ZooKeeperComparison(Effort effort, RaftServers ours, ZooKeeperServers theirs) {
+    this.effort = effort;
+    this.ours = ours;
+    this.theirs = theirs;
+  }
+
+  /** Runs the benchmark and returns its section of the report. */
+  public static String section(Effort effort) throws IOException, InterruptedException {
+    try (WorkFolder work = WorkFolder.create("zookeeper");
+        var ours = new RaftServers(work.path().resolve("raftkv"), Servers.NODES);
+        var theirs = new ZooKeeperServers(work.path().resolve("zookeeper"), Servers.NODES)) {
+      return "### ZooKeeper\n\n" + new ZooKeeperComparison(effort, ours, theirs).measure();
+    }
+  }
+
+  private String measure() throws IOException, InterruptedException {
+    var _ = ours.timeStart();
+    var _ = theirs.timeStart();
+    Results<Start> empty = inTurns(() -> restart(ours), () -> restart(theirs));
+    try (Clients a = new Clients(ours, this::connect);
+        Clients b =
+            new Clients(theirs, node -> new ZooKeeperNodeClient(theirs.clientAddress(node)))) {
+      measureLoads(a, b);
+    }
+    row("resident memory of a node: empty, MB", empty, Start::megabytes, Goal.ratioAtMost(1.7));
+    table.row("… after the loads", megabytes(ours), megabytes(theirs), Goal.ratioAtMost(0.9));
+    Results<Start> full = inTurns(() -> restart(ours), () -> restart(theirs));
+    row("all serve after `kill -9` of all: empty, s", empty, Start::seconds, Goal.ratioAtMost(1.4));
+    row("… after the loads", full, Start::seconds, Goal.ratioAtMost(1.4));
+    return table.markdown();
+  }
+
+  private NodeClient connect(int node) {
+    return new RaftKvNodeClient(RaftKvClient.connect(ours.grpcUri(node).getAuthority()));
+  }
+
+  private void measureLoads(Clients a, Clients b) throws IOException, InterruptedException {
+    for (Clients clients : List.of(a, b)) {
+      clients.fill();
+      for (Load load : Load.values()) {
+        var _ = clients.run(load, Duration.ofSeconds(effort.choose(8, 1)));
+      }
+    }
+    Duration time = Duration.ofSeconds(effort.choose(5, 1));
+    for (Load load : Load.values()) {
+      Results<Round> rounds = inTurns(() -> a.run(load, time), () -> b.run(load, time));
+      row(load.title + ", a second", rounds, Round::perSecond, load.rate);
+      row("… CPU of the servers, µs", rounds, Round::serverMicros, load.cpu);
+      row("… CPU of the clients, µs", rounds, Round::clientMicros, Goal.NONE);
+      if (load.underWay == 1) {
+        row("… wake-ups of the servers", rounds, Round::wakeUps, Goal.NONE);
+      }
+    }
+  }
+
+  private static Start restart(Processes servers) throws IOException, InterruptedException {
+    servers.crashAll();
+    double seconds = servers.timeStart().toNanos() / 1e9;
+    Thread.sleep(SETTLING);
+    return new Start(seconds, megabytes(servers));
+  }
+
+  private static double megabytes(Processes servers) throws IOException {
+    return servers.residentBytes() / 1e6 / servers.count();
+  }
+
+  private <T> Results<T> inTurns(GoalTable.Measurement<T> ofOurs, GoalTable.Measurement<T> ofTheirs)
+      throws IOException, InterruptedException {
+    Results<T> results = new Results<>(new ArrayList<>(), new ArrayList<>());
+    for (int round = 0; round < effort.rounds(); round++) {
+      results.ours().add(ofOurs.take());
+      results.theirs().add(ofTheirs.take());
+    }
+    return results;
+  }
+
+  private <T> void row(String what, Results<T> results, ToDoubleFunction<T> figure, Goal goal) {
+    table.row(what, Rounds.of(results.ours(), figure), Rounds.of(results.theirs(), figure), goal);
+  }
+}

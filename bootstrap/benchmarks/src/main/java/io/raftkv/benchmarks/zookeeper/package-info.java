@@ -1,0 +1,2 @@
+/** Compares RaftKV with ZooKeeper, each through its own Java client. */
+package io.raftkv.benchmarks.zookeeper;
