@@ -20,8 +20,7 @@ import java.util.stream.Collectors;
 public final class ZooKeeperServers extends Processes {
   /** The jars that a server needs. Those of RaftKV would slow its start. */
   private static final Pattern JARS =
-      Pattern.compile(
-          "(zookeeper|netty|slf4j-api|metrics-core|snappy-java|commons-io)-[^/]*\\.jar$");
+      Pattern.compile("(zookeeper|netty|slf4j-api|metrics-core|snappy-java|commons-io)-.*");
 
   private static final int ANSWER_MILLIS = 1_000;
 
@@ -68,7 +67,7 @@ public final class ZooKeeperServers extends Processes {
   List<String> command(int node) {
     String jars =
         Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
-            .filter(jar -> JARS.matcher(jar).find())
+            .filter(jar -> JARS.matcher(new File(jar).getName()).matches())
             .collect(Collectors.joining(File.pathSeparator));
     return List.of(
         Path.of(System.getProperty("java.home"), "bin/java").toString(),
