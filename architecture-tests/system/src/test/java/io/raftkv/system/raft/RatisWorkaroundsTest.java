@@ -149,9 +149,11 @@ final class RatisWorkaroundsTest {
     RaftGroup leader = nodes.get(nodes.leader()).node();
     String follower = nodes.other(nodes.leader());
     long index = applied(leader, put("k", 3)).index();
-    Replica replica = ((CurrentReplica) field(leader, "current").get(leader)).get();
+    Replica replica =
+        Objects.requireNonNull(((CurrentReplica) field(leader, "current").get(leader)).get());
     TestNodes.await("it has applied", () -> nodes.get(follower).state().view().revision() == 1);
-    TestNodes.await("it has confirmed", () -> replica.followerIndexes().get(follower) >= index);
+    TestNodes.await(
+        "it has confirmed", () -> replica.followerIndexes().getOrDefault(follower, -1L) >= index);
 
     replica.forgetMatch(follower, index - 1); // as if a snapshot had brought it the entry
 
