@@ -57,10 +57,14 @@ final class RealContractTest extends ClientContract {
             "stepdown",
             "transfer n2"),
         List.copyOf(server.cluster.requests));
-    RaftKvException failure =
-        assertThrows(
-            RaftKvException.class,
-            () -> client.withDeadline(java.time.Duration.ofMillis(300)).cluster().takeSnapshot());
-    assertEquals(Outcome.NOT_DONE, failure.outcome(), failure::getMessage);
+    try (RaftKvClient impatient =
+        RaftKvClient.builder()
+            .endpoints(RealServer.name(endpoint))
+            .retry(RetryPolicy.NONE)
+            .build()) {
+      RaftKvException failure =
+          assertThrows(RaftKvException.class, () -> impatient.cluster().takeSnapshot());
+      assertEquals(Outcome.NOT_DONE, failure.outcome(), failure::getMessage);
+    }
   }
 }
