@@ -30,6 +30,7 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.mvcc.KeyChange.Kind;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -42,6 +43,8 @@ import org.jspecify.annotations.Nullable;
  * which request was the last one with this lease. Only that request may remove the key. If it has
  * not created the key, it removes it only behind another contender: its write may have been held
  * up, while a later request with this lease got the lock.
+ *
+ * <p>The write also finds out whether the queue is empty, so that a free lock needs no read.
  */
 final class LockAttempt extends LockQueueWaiter<Acquired> {
   private static final Set<Kind> REMOVALS = Set.of(Kind.DELETE, Kind.EXPIRE);
@@ -122,11 +125,19 @@ final class LockAttempt extends LockQueueWaiter<Acquired> {
             List.of(KeyLocks.hasLease(key, lease)),
             List.of(new Operation.Write(rewrite)),
             List.of());
+    List<Operation> create = new ArrayList<>();
+    if (!isDivided()) {
+      Condition isEmpty =
+          new Condition(reader.span(), Relation.EQUAL, new Operand.CreateRevision(0));
+      create.add(
+          new Operation.Nested(new OrderedTransaction(List.of(isEmpty), List.of(), List.of())));
+    }
+    create.add(new Operation.Write(new Write.Put(put)));
     await(
         store.txn(
             new OrderedTransaction(
                 List.of(KeyLocks.is(key, 0)),
-                List.of(new Operation.Write(new Write.Put(put))),
+                create,
                 List.of(new Operation.Read(itself, false, 1, false), new Operation.Nested(rejoin))),
             null),
         this::joined);
@@ -146,6 +157,10 @@ final class LockAttempt extends LockQueueWaiter<Acquired> {
                 : revision;
         if (isCancelled()) {
           leave();
+        } else if (chosen.results().getFirst() instanceof Result.Nested(var wasEmpty)
+            && wasEmpty.succeeded()
+            && !isDivided()) {
+          win(new Contender(key(), lease, token, written, request.value()));
         } else {
           readQueue();
         }

@@ -151,7 +151,8 @@ abstract class LockQueueWaiter<T> implements Locks.Pending<T> {
     return due;
   }
 
-  private boolean isDivided() {
+  /** Returns whether the contenders' keys may lie in several shards. */
+  final boolean isDivided() {
     return !watches.isInOneShard(reader.span());
   }
 

@@ -1,6 +1,7 @@
 package io.raftkv.application.lock;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.raftkv.application.api.Refusal;
@@ -69,6 +70,19 @@ final class LockAttemptTest {
     repeated.cancel();
     fixture.settle();
     assertEquals(List.of("job/1"), fixture.keys());
+  }
+
+  @Test
+  void onlyALockWithOtherKeysNeedsARead() {
+    LockFixture fixture = new LockFixture(1, 100);
+    var holder = assertInstanceOf(LockReply.Done.class, acquire(fixture, 1).reply().join());
+    assertEquals(0, fixture.barriers);
+
+    var shown = fixture.locks.show(Key.of("job"));
+    fixture.settle();
+    var queue = (Locks.Queue) assertInstanceOf(LockReply.Done.class, shown.join()).result();
+    assertEquals(List.of(((Locks.Acquired) holder.result()).contender()), queue.contenders());
+    assertFalse(acquire(fixture, 2).reply().isDone());
   }
 
   private static Locks.Pending<Locks.Acquired> acquire(LockFixture fixture, long lease) {

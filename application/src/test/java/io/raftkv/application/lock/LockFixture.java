@@ -60,6 +60,9 @@ final class LockFixture {
   /** The number of failures of the log and the read barrier, of 100 calls. */
   int faults;
 
+  /** The number of times that a read has asked for the barrier. */
+  int barriers;
+
   private long index;
 
   LockFixture(long seed, int historyRevisions) {
@@ -104,6 +107,7 @@ final class LockFixture {
   }
 
   private CompletableFuture<ReadBarrier.Reached> reach() {
+    barriers++;
     return later(() -> new ReadBarrier.Reached(fails() ? Refusal.NO_LEADER : null));
   }
 
