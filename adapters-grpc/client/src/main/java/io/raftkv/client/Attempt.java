@@ -73,6 +73,29 @@ final class Attempt<Q, R> extends ClientCall.Listener<R> {
     }
   }
 
+  /**
+   * Notes that another call carries the request, and will report its end. Returns false if the
+   * attempt is cancelled.
+   */
+  boolean beginShared() {
+    lock.lock();
+    try {
+      sent |= !cancelled;
+      return !cancelled;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Ends the attempt with the failure of the call that has carried it. */
+  void fail(AttemptFailure failure) {
+    onFailure.accept(failure);
+  }
+
+  Endpoint endpoint() {
+    return endpoint;
+  }
+
   /** Returns whether the server may have received the request. */
   boolean isSent() {
     return sent;

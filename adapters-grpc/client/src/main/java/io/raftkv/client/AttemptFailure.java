@@ -6,6 +6,7 @@ import com.google.rpc.ErrorInfo;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
+import io.raftkv.protocol.v1.PutEachResponse;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
@@ -64,6 +65,18 @@ record AttemptFailure(
         millis == null || millis < 0 ? null : Duration.ofMillis(millis),
         millis != null && millis < 0,
         status.getCause());
+  }
+
+  /** Returns the trailers that a put would have got in a call of its own. */
+  static Metadata trailers(PutEachResponse.Failure failure) {
+    Metadata trailers = new Metadata();
+    trailers.put(
+        Metadata.Key.of(DETAILS.name(), Metadata.BINARY_BYTE_MARSHALLER),
+        failure.getDetails().toByteArray());
+    if (failure.hasRetryAfterMillis()) {
+      trailers.put(PUSHBACK, Long.toString(failure.getRetryAfterMillis()));
+    }
+    return trailers;
   }
 
   /** Creates a failure that the client itself has detected. */

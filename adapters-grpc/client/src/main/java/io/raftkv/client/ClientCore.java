@@ -26,6 +26,7 @@ final class ClientCore {
   private final ClientThreads threads;
   private final Endpoints endpoints;
   private final LeaseRenewals renewals = new LeaseRenewals(this);
+  private final SharedPuts sharedPuts = new SharedPuts(this);
   private final Losses losses = new Losses();
   private final Router router = new Router(this);
   private final NearestEndpoint nearest = new NearestEndpoint(this);
@@ -75,6 +76,10 @@ final class ClientCore {
 
   LeaseRenewals renewals() {
     return renewals;
+  }
+
+  SharedPuts sharedPuts() {
+    return sharedPuts;
   }
 
   WriteWindow window() {

@@ -72,6 +72,18 @@ final class ClientThreads {
     }
   }
 
+  /**
+   * Runs a task that does not block soon, on a thread of the client itself: the application's
+   * executor may be busy. Does nothing if the client is closed.
+   */
+  void executeOwn(Runnable task) {
+    try {
+      (own == null ? timer : own).execute(task);
+    } catch (RejectedExecutionException ended) {
+      return; // the closing has ended all calls
+    }
+  }
+
   /** Runs the task after a delay, unless the client is closed by then. */
   Future<?> after(Duration delay, Runnable task) {
     try {

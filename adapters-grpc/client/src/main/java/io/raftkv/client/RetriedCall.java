@@ -3,6 +3,8 @@ package io.raftkv.client;
 import com.google.protobuf.MessageLite;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.raftkv.protocol.v1.PutRequest;
+import io.raftkv.protocol.v1.PutResponse;
 import io.raftkv.protocol.v1.RequestId;
 import java.time.Duration;
 import java.util.HashSet;
@@ -190,21 +192,39 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
     long left = endsAt - System.nanoTime();
     RetryPolicy policy = core.settings().retry();
     int others;
+    boolean isFirst;
     lock.lock();
     try {
       sentHeaders = headers;
+      isFirst = attempts == 1;
       others = attempts < policy.maxAttempts() ? core.endpoints().untried(tried) : 0;
     } finally {
       lock.unlock();
     }
     boolean last = policy.maxAttempts() == 1 || spec.kind() == CallKind.CHANGE;
     long nanos = last ? left : Math.min(left, policy.attemptTimeout().toNanos());
+    if (isFirst && share(next, message, headers, nanos)) {
+      return;
+    }
     callerContext.execute(() -> next.begin(spec.method(), message, headers, nanos));
     if (others > 0 && !next.isSent()) {
       // A stopped server accepts connections, but never a request. Leave time for the others.
       long share = Math.min(left / (others + 1), policy.attemptTimeout().toNanos());
       var unused = core.threads().after(Duration.ofNanos(share), next::cancelUnsent);
     }
+  }
+
+  /** Leaves the attempt to a call that carries several puts. Returns whether that is possible. */
+  private boolean share(Attempt<Q, R> next, Q message, Metadata headers, long nanos) {
+    if (!(message instanceof PutRequest put)
+        || !change.equals(ChangeHeaders.NONE)
+        || !core.sharedPuts().takes(next.endpoint(), put)) {
+      return false;
+    }
+    @SuppressWarnings("unchecked") // only KV/Put has such a request
+    Attempt<PutRequest, PutResponse> ofPut = (Attempt<PutRequest, PutResponse>) next;
+    core.sharedPuts().add(new SharedPuts.Put(ofPut, put, headers, System.nanoTime() + nanos));
+    return true;
   }
 
   private Q message() {

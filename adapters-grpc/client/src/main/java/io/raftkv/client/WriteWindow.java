@@ -116,6 +116,16 @@ final class WriteWindow {
     }
   }
 
+  /** Returns the weight of the writes from the oldest unfinished one on. */
+  int weight() {
+    lock.lock();
+    try {
+      return spanWeight;
+    } finally {
+      lock.unlock();
+    }
+  }
+
   private boolean fits(Slot slot) {
     return spanWeight + slot.weight <= WEIGHT_MAX;
   }

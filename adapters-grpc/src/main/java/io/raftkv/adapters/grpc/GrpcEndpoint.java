@@ -15,6 +15,7 @@ import io.raftkv.adapters.grpc.server.GrpcObserver;
 import io.raftkv.adapters.grpc.server.GrpcOptions;
 import io.raftkv.adapters.grpc.server.GrpcServer;
 import io.raftkv.adapters.grpc.server.GrpcTlsDetection;
+import io.raftkv.adapters.grpc.server.MetricsInterceptor;
 import io.raftkv.adapters.grpc.server.ReloadingSslContext;
 import io.raftkv.adapters.grpc.v1.AccessService;
 import io.raftkv.adapters.grpc.v1.ClusterService;
@@ -23,6 +24,7 @@ import io.raftkv.adapters.grpc.v1.KvService;
 import io.raftkv.adapters.grpc.v1.LeaseService;
 import io.raftkv.adapters.grpc.v1.LockMessages;
 import io.raftkv.adapters.grpc.v1.LockService;
+import io.raftkv.adapters.grpc.v1.PutEach;
 import io.raftkv.adapters.grpc.v1.RoutingTable;
 import io.raftkv.application.admission.ConnectionLimit;
 import io.raftkv.application.admission.ServerTls;
@@ -95,14 +97,23 @@ public final class GrpcEndpoint {
     HealthStatusManager health = new HealthStatusManager();
     LongLivedStreams streams = new LongLivedStreams();
     RoutingTable routes = new RoutingTable(useCases.cluster(), useCases.shards());
+    AuthInterceptor auth = new AuthInterceptor(useCases.admissionControl());
+    PutEach putEach =
+        new PutEach(
+            List.of(auth, new MetricsInterceptor(observer, useCases.slow(), MethodRules.TABLE)));
     GrpcServer.Api api =
         new GrpcServer.Api(
             "raftkv-grpc",
             MethodRules.TABLE,
             options.maxRequestBytes() + FRAME_BYTES,
             UnaryResponder::error,
-            services(options, useCases, scans, routes, health),
-            List.of(routes, streams, new AuthInterceptor(useCases.admissionControl())));
+            services(
+                options,
+                useCases,
+                scans,
+                new KvService(useCases, options, routes, putEach),
+                health),
+            List.of(putEach, routes, streams, auth));
     GrpcServer.Port port =
         new GrpcServer.Port(
             options.host(), options.port(), "", false, (builder, _) -> configure(builder, options));
@@ -119,11 +130,11 @@ public final class GrpcEndpoint {
       GrpcOptions options,
       UseCases useCases,
       Executor scans,
-      RoutingTable routes,
+      KvService keys,
       HealthStatusManager health) {
     return List.of(
         new LegacyKvService(useCases, options),
-        new KvService(useCases, options, routes),
+        keys,
         new LeaseService(),
         new LockService(new LockMessages(options.maxKeyBytes(), options.maxRequestBytes())),
         new ElectionService(new LockMessages(options.maxKeyBytes(), options.maxRequestBytes())),

@@ -40,6 +40,7 @@ public final class MethodRules {
         LeaderElectionGrpc.getCampaignMethod(),
         LeaderElectionGrpc.getGetLeaderMethod());
     table.vital(LeaseGrpc.getRenewMethod(), LeaseGrpc.getKeepAliveMethod());
+    table.vital(KVGrpc.getPutEachMethod()); // the limits count each of its puts instead
     return table.build();
   }
 
@@ -68,6 +69,7 @@ public final class MethodRules {
         KVStoreGrpc.getSetTTLMethod(),
         KVGrpc.getBeginChangeMethod(),
         KVGrpc.getPutMethod(),
+        KVGrpc.getPutEachMethod(),
         KVGrpc.getDeleteMethod(),
         KVGrpc.getDeleteRangeMethod(),
         KVGrpc.getSetTtlMethod(),

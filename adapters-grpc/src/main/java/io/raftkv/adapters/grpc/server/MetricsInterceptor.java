@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.logging.log4j.CloseableThreadContext;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives each gRPC call its id, and reports its start, messages and end to the observer. Calls are
@@ -45,11 +46,19 @@ public final class MetricsInterceptor implements ServerInterceptor {
   private final GrpcObserver observer;
   private final SlowRequests slow;
   private final MethodTable methods;
-  private final EarlyRefusals early;
+  private final @Nullable EarlyRefusals early;
   private final RequestIds ids = new RequestIds(ThreadLocalRandom.current());
 
+  /** Creates the interceptor for calls that another call carries, and that so have no headers. */
+  public MetricsInterceptor(GrpcObserver observer, SlowRequests slow, MethodTable methods) {
+    this(observer, slow, methods, null);
+  }
+
   MetricsInterceptor(
-      GrpcObserver observer, SlowRequests slow, MethodTable methods, EarlyRefusals early) {
+      GrpcObserver observer,
+      SlowRequests slow,
+      MethodTable methods,
+      @Nullable EarlyRefusals early) {
     this.early = early;
     this.methods = methods;
     this.observer = observer;
@@ -71,7 +80,7 @@ public final class MetricsInterceptor implements ServerInterceptor {
             headers,
             next);
     Excess excess = ending.request.excess();
-    if (excess != null) {
+    if (excess != null && early != null) {
       early.refused(call.getAttributes(), ending.name, excess);
     }
     return new SimpleForwardingServerCallListener<>(listener) {

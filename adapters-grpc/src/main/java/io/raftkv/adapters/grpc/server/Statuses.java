@@ -11,13 +11,17 @@ import io.raftkv.application.problem.Problem;
 public final class Statuses {
   public static final Metadata.Key<String> CURRENT_VERSION = text("current_version");
   private static final Metadata.Key<String> RETRY_AFTER = text("retry-after");
-  private static final Metadata.Key<String> PUSHBACK = text("grpc-retry-pushback-ms");
+  public static final Metadata.Key<String> PUSHBACK = text("grpc-retry-pushback-ms");
 
   /** The details of an error, in the format that gRPC clients of all languages can read. */
   private static final Metadata.Key<com.google.rpc.Status> DETAILS =
       Metadata.Key.of(
           "grpc-status-details-bin",
           ProtoUtils.metadataMarshaller(com.google.rpc.Status.getDefaultInstance()));
+
+  /** The same details, serialized. */
+  public static final Metadata.Key<byte[]> DETAIL_BYTES =
+      Metadata.Key.of(DETAILS.name(), Metadata.BINARY_BYTE_MARSHALLER);
 
   private static final String DOMAIN = "raftkv";
 

@@ -1,5 +1,7 @@
 package io.raftkv.adapters.grpc.v1;
 
+import io.grpc.ServerCallHandler;
+import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.raftkv.adapters.grpc.call.AuthInterceptor;
 import io.raftkv.adapters.grpc.call.CallException;
@@ -44,6 +46,8 @@ import io.raftkv.protocol.v1.GetRoutesResponse;
 import io.raftkv.protocol.v1.KVGrpc;
 import io.raftkv.protocol.v1.OrderedTxnRequest;
 import io.raftkv.protocol.v1.OrderedTxnResponse;
+import io.raftkv.protocol.v1.PutEachRequest;
+import io.raftkv.protocol.v1.PutEachResponse;
 import io.raftkv.protocol.v1.PutRequest;
 import io.raftkv.protocol.v1.PutResponse;
 import io.raftkv.protocol.v1.RangeRequest;
@@ -70,8 +74,10 @@ public final class KvService extends KVGrpc.KVImplBase {
   private final OrderedTxnMessages orderedMessages;
   private final WatchMessages watchMessages;
   private final RoutingTable routes;
+  private final ServerCallHandler<PutRequest, PutResponse> carriedPut;
 
-  public KvService(UseCases useCases, GrpcOptions options, RoutingTable routes) {
+  public KvService(UseCases useCases, GrpcOptions options, RoutingTable routes, PutEach putEach) {
+    this.carriedPut = putEach.intercepted(ServerCalls.asyncUnaryCall(this::put));
     this.routes = routes;
     this.maxKeyBytes = options.maxKeyBytes();
     this.maxValueBytes = options.maxRequestBytes();
@@ -188,6 +194,11 @@ public final class KvService extends KVGrpc.KVImplBase {
                     .build();
               });
         });
+  }
+
+  @Override
+  public void putEach(PutEachRequest request, StreamObserver<PutEachResponse> client) {
+    PutEach.serve(request, client, carriedPut);
   }
 
   @Override

@@ -1,0 +1,158 @@
+package io.raftkv.adapters.grpc.v1;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.raftkv.adapters.grpc.call.CarriedCall;
+import io.raftkv.adapters.grpc.call.UnaryResponder;
+import io.raftkv.adapters.grpc.server.Statuses;
+import io.raftkv.application.problem.Problems;
+import io.raftkv.protocol.v1.KVGrpc;
+import io.raftkv.protocol.v1.PutEachRequest;
+import io.raftkv.protocol.v1.PutEachResponse;
+import io.raftkv.protocol.v1.PutEachResponse.Failure;
+import io.raftkv.protocol.v1.PutEachResponse.Result;
+import io.raftkv.protocol.v1.PutRequest;
+import io.raftkv.protocol.v1.PutResponse;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves {@code KV/PutEach} by making a call of {@code KV/Put} for each put. So admission, limits,
+ * audit and metrics see no difference. It is an interceptor too, since a method's handler gets
+ * neither its call nor the headers. Thread-safe.
+ */
+public final class PutEach implements ServerInterceptor {
+  private static final int PUTS_MAX = 128;
+  private static final Context.Key<Carrier> CARRIER = Context.key("carrier");
+
+  private final List<ServerInterceptor> interceptors;
+
+  private record Carrier(ServerCall<?, ?> call, Metadata headers) {}
+
+  /** Creates the method. Each put passes the interceptors, of which the last is called first. */
+  public PutEach(List<ServerInterceptor> interceptors) {
+    this.interceptors = List.copyOf(interceptors);
+  }
+
+  @Override
+  public <Q, R> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+    String method = call.getMethodDescriptor().getFullMethodName();
+    return method.equals(KVGrpc.getPutEachMethod().getFullMethodName())
+        ? Contexts.interceptCall(
+            Context.current().withValue(CARRIER, new Carrier(call, headers)), call, headers, next)
+        : next.startCall(call, headers);
+  }
+
+  /** Returns the handler of single puts behind the interceptors. */
+  ServerCallHandler<PutRequest, PutResponse> intercepted(
+      ServerCallHandler<PutRequest, PutResponse> handler) {
+    for (ServerInterceptor interceptor : interceptors) {
+      ServerCallHandler<PutRequest, PutResponse> next = handler;
+      handler = (call, headers) -> interceptor.interceptCall(call, headers, next);
+    }
+    return handler;
+  }
+
+  static void serve(
+      PutEachRequest request,
+      StreamObserver<PutEachResponse> client,
+      ServerCallHandler<PutRequest, PutResponse> put) {
+    int count = request.getPutsCount();
+    if (count == 0 || count > PUTS_MAX) {
+      client.onError(
+          UnaryResponder.error(
+              Problems.invalid(
+                  "invalid_request", "PutEach takes 1 to " + PUTS_MAX + " puts, not " + count)));
+      return;
+    }
+    Results results = new Results(client, count);
+    ((ServerCallStreamObserver<?>) client).setOnCancelHandler(results::cancel);
+    Carrier carrier = CARRIER.get();
+    for (int i = 0; i < count; i++) {
+      results.newCall(carrier.call(), i).start(put, carrier.headers(), request.getPuts(i));
+    }
+  }
+
+  private static Result resultOf(CarriedCall.End<PutResponse> end) {
+    if (end.response() != null) {
+      return Result.newBuilder().setDone(end.response()).build();
+    }
+    Failure.Builder failure =
+        Failure.newBuilder()
+            .setCode(end.status().getCode().value())
+            .setDescription(Objects.requireNonNullElse(end.status().getDescription(), ""));
+    byte[] details = end.trailers().get(Statuses.DETAIL_BYTES);
+    if (details != null) {
+      failure.setDetails(ByteString.copyFrom(details));
+    }
+    String millis = end.trailers().get(Statuses.PUSHBACK);
+    if (millis != null) {
+      failure.setRetryAfterMillis(Long.parseLong(millis));
+    }
+    return Result.newBuilder().setFailure(failure).build();
+  }
+
+  /**
+   * The results of one request. The node's queues bound only the puts that wait, so one that has
+   * ended keeps next to no memory here: equal refusals share a result.
+   */
+  private static final class Results {
+    private final StreamObserver<PutEachResponse> client;
+
+    // Guarded by this.
+    private final @Nullable CarriedCall<?, ?>[] open;
+    private final Result[] results;
+    private Result latest = Result.getDefaultInstance();
+    private int missing;
+
+    Results(StreamObserver<PutEachResponse> client, int count) {
+      this.client = client;
+      open = new CarriedCall<?, ?>[count];
+      results = new Result[count];
+      missing = count;
+    }
+
+    synchronized CarriedCall<PutRequest, PutResponse> newCall(ServerCall<?, ?> carrier, int index) {
+      var call =
+          new CarriedCall<>(carrier, KVGrpc.getPutMethod(), end -> add(index, resultOf(end)));
+      open[index] = call;
+      return call;
+    }
+
+    private void add(int index, Result result) {
+      synchronized (this) {
+        open[index] = null;
+        latest = result.hasFailure() && result.equals(latest) ? latest : result;
+        results[index] = latest;
+        if (--missing > 0) {
+          return;
+        }
+      }
+      client.onNext(PutEachResponse.newBuilder().addAllResults(Arrays.asList(results)).build());
+      client.onCompleted();
+    }
+
+    void cancel() {
+      List<CarriedCall<?, ?>> calls = new ArrayList<>();
+      synchronized (this) {
+        for (CarriedCall<?, ?> call : open) {
+          if (call != null) {
+            calls.add(call);
+          }
+        }
+      }
+      calls.forEach(CarriedCall::cancel);
+    }
+  }
+}
