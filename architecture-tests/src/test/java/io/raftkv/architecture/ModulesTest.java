@@ -90,7 +90,7 @@ final class ModulesTest {
                   "client")),
           Map.entry(
               "benchmarks",
-              Set.of("application", "adapters.storage", "bootstrap", "protocol.etcd")));
+              Set.of("application", "adapters.storage", "bootstrap", "client", "protocol.etcd")));
 
   private static Map<String, Set<String>> graph() {
     Map<String, Set<String>> graph = new TreeMap<>();

@@ -55,9 +55,7 @@ final class Clients implements AutoCloseable {
         load.send(next()).join();
       }
     } else {
-      awaitAll(
-          Stream.generate(() -> sendUntil(end, load, new CompletableFuture<>()))
-              .limit(load.underWay));
+      awaitAll(Stream.generate(() -> sendUntil(end, load)).limit(load.underWay));
     }
     double seconds = (System.nanoTime() - began) / 1e9;
     double requests = (double) (sent.get() - before);
@@ -69,25 +67,30 @@ final class Clients implements AutoCloseable {
         (servers.wakeUps() - wakeUps) / requests);
   }
 
-  /** Sends a request whenever the one before has its response. Returns {@code done}. */
-  private CompletableFuture<Boolean> sendUntil(
-      long end, Load load, CompletableFuture<Boolean> done) {
+  /** Sends a request whenever the one before has its response, until the end or a failure. */
+  private CompletableFuture<?> sendUntil(long end, Load load) {
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    sendNext(end, load, done);
+    return done;
+  }
+
+  private void sendNext(long end, Load load, CompletableFuture<Boolean> done) {
     while (System.nanoTime() - end < 0) {
       CompletableFuture<?> reply = load.send(next());
       if (!reply.isDone() || reply.isCompletedExceptionally()) { // else the stack would grow
         var _ =
             reply
-                .thenApply(_ -> sendUntil(end, load, done))
-                .exceptionally(
-                    failure -> {
-                      done.completeExceptionally(failure);
-                      return done;
+                .thenRun(() -> sendNext(end, load, done))
+                .whenComplete(
+                    (_, failure) -> {
+                      if (failure != null) {
+                        done.completeExceptionally(failure);
+                      }
                     });
-        return done;
+        return;
       }
     }
     done.complete(true);
-    return done;
   }
 
   private static void awaitAll(Stream<? extends CompletableFuture<?>> replies) {

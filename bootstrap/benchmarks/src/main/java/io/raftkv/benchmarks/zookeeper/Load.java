@@ -6,25 +6,37 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /** The loads of the comparison, with their goals for the rate and for the servers' CPU time. */
 enum Load {
-  PUTS("puts, 64 under way", 64, Goal.ratioAtLeast(1.5), Goal.ratioAtMost(0.8)),
-  LONE_PUTS("puts, one at a time", 1, Goal.ratioAtLeast(1), Goal.ratioAtMost(1)),
-  LOCKS("a free lock, taken and released", 1, Goal.ratioAtLeast(1), Goal.NONE),
-  GETS("linearizable gets, 64 under way", 64, Goal.NONE, Goal.NONE),
-  STALE_GETS("stale gets, 64 under way", 64, Goal.NONE, Goal.NONE);
+  PUTS("puts, 64 under way", 64),
+  LONE_PUTS("puts, one at a time", 1),
+  LOCKS("a free lock, taken and released", 1),
+  GETS("linearizable gets, 64 under way", 64),
+  STALE_GETS("stale gets, 64 under way", 64);
 
   static final int KEYS = 10_000;
   private static final int VALUE_BYTES = 100;
 
   final String title;
   final int underWay;
-  final Goal rate;
-  final Goal cpu;
 
-  Load(String title, int underWay, Goal rate, Goal cpu) {
+  Load(String title, int underWay) {
     this.title = title;
     this.underWay = underWay;
-    this.rate = rate;
-    this.cpu = cpu;
+  }
+
+  Goal rateGoal() {
+    return switch (this) {
+      case PUTS -> Goal.ratioAtLeast(1.5);
+      case LONE_PUTS, LOCKS -> Goal.ratioAtLeast(1);
+      case GETS, STALE_GETS -> Goal.NONE;
+    };
+  }
+
+  Goal cpuGoal() {
+    return switch (this) {
+      case PUTS -> Goal.ratioAtMost(0.8);
+      case LONE_PUTS -> Goal.ratioAtMost(1);
+      case LOCKS, GETS, STALE_GETS -> Goal.NONE;
+    };
   }
 
   static String key(int number) {

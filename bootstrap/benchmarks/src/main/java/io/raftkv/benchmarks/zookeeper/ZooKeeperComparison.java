@@ -78,8 +78,8 @@ public final class ZooKeeperComparison {
     Duration time = Duration.ofSeconds(effort.choose(5, 1));
     for (Load load : Load.values()) {
       Results<Round> rounds = inTurns(() -> a.run(load, time), () -> b.run(load, time));
-      row(load.title + ", a second", rounds, Round::perSecond, load.rate);
-      row("… CPU of the servers, µs", rounds, Round::serverMicros, load.cpu);
+      row(load.title + ", a second", rounds, Round::perSecond, load.rateGoal());
+      row("… CPU of the servers, µs", rounds, Round::serverMicros, load.cpuGoal());
       row("… CPU of the clients, µs", rounds, Round::clientMicros, Goal.NONE);
       if (load.underWay == 1) {
         row("… wake-ups of the servers", rounds, Round::wakeUps, Goal.NONE);
