@@ -182,6 +182,24 @@ final class SharedPutsTest {
   }
 
   @Test
+  void putsThatCallbacksBeginAreAppliedOnceWithTheClientsOwnThreads() throws IOException {
+    GrpcEndpoint endpoint = server.open();
+    opened.add(() -> RealServer.stop(endpoint));
+    try (RaftKvClient client = RaftKvClient.connect(RealServer.name(endpoint))) {
+      List<CompletableFuture<Written>> chains = new ArrayList<>();
+      for (int i = 0; i < PUTS; i++) {
+        CompletableFuture<Written> chain = client.async().put("k", "v");
+        for (int next = 1; next < 20; next++) {
+          chain = chain.thenCompose(_ -> client.async().put("k", "v"));
+        }
+        chains.add(chain);
+      }
+      chains.forEach(CompletableFuture::join);
+      assertEquals(PUTS * 20, client.get("k").orElseThrow().version());
+    }
+  }
+
+  @Test
   void aPutThatIsCancelledWhileItWaitsIsNotSent() throws IOException {
     RaftKvClient client = connect();
     List<CompletableFuture<Written>> puts =
