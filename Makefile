@@ -3,7 +3,7 @@ MVN ?= $(if $(shell command -v mvn),mvn,./mvnw) -B -ntp
 REPORT ?= target/benchmarks.md
 DOCS ?=
 # The parts of bench-goals to run.
-SECTIONS ?= machine kubernetes everyday control-plane claims jmh one-key check-perf shards-goals restart zookeeper
+SECTIONS ?= machine kubernetes everyday control-plane claims jmh one-key check-perf shards-goals restart
 VERSION = $(shell sed -n 's|.*<version>\(.*\)</version>.*|\1|p' pom.xml | head -1)
 DIST = bootstrap/target/dist/raftkv-$(VERSION)
 

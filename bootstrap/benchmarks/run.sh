@@ -8,7 +8,7 @@
 #              SECTIONS   the parts to run; by default all of one node: machine jmh one-node;
 #                         "machine cluster" for HTTP on three nodes,
 #                         "machine kubernetes everyday control-plane claims jmh one-key check-perf shards-goals
-#                         restart zookeeper" for the goals,
+#                         restart" for the goals, "machine zookeeper" beside ZooKeeper,
 #                         "machine history history-watch history-cpu" for the history, "overload" for fairness
 #              KEYS, FIRST, SECOND  the history's keys, and its two numbers of updates
 #              BASELINE             the distribution with which history-cpu compares
