@@ -28,8 +28,10 @@
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-client</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
+    <!-- These are optional, so that they reach no module path through this module. -->
     <dependency>
       <groupId>org.apache.zookeeper</groupId><artifactId>zookeeper</artifactId><version>${zookeeper.version}</version>
+      <optional>true</optional>
       <exclusions>
         <exclusion><groupId>ch.qos.logback</groupId><artifactId>*</artifactId></exclusion>
         <exclusion><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId></exclusion>
@@ -38,14 +40,15 @@
     </dependency>
     <dependency>
       <groupId>org.apache.curator</groupId><artifactId>curator-recipes</artifactId><version>${curator.version}</version>
+      <optional>true</optional>
       <exclusions>
         <exclusion><groupId>org.apache.zookeeper</groupId><artifactId>zookeeper</artifactId></exclusion>
         <exclusion><groupId>com.google.guava</groupId><artifactId>guava</artifactId></exclusion>
       </exclusions>
     </dependency>
     <!-- ZooKeeper's server needs these two, but its POM leaves them to the distribution. -->
-    <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><version>${dropwizard.version}</version><scope>runtime</scope></dependency>
-    <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>${snappy.version}</version><scope>runtime</scope></dependency>
+    <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><version>${dropwizard.version}</version><scope>runtime</scope><optional>true</optional></dependency>
+    <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>${snappy.version}</version><scope>runtime</scope><optional>true</optional></dependency>
   </dependencies>
 
   <build>
