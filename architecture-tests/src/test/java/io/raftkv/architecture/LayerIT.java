@@ -4,14 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.File;
+import java.io.IOException;
 import java.lang.module.Configuration;
 import java.lang.module.ModuleFinder;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,10 +22,18 @@ import org.junit.jupiter.api.io.TempDir;
 final class LayerIT {
   @TempDir Path folder;
 
+  /** Leaves out ZooKeeper and what it brings: its jars share packages, and are no modules. */
+  private static List<Path> modulesOfBenchmarks() throws IOException {
+    String others = "(zookeeper|curator|netty|snappy-java|metrics-core|commons-io|audience)-.*";
+    try (Stream<Path> jars = Files.list(House.ROOT.resolve("bootstrap/benchmarks/target/lib"))) {
+      return jars.filter(jar -> !jar.getFileName().toString().matches(others)).toList();
+    }
+  }
+
   @Test
   void everyModuleAndEveryServerStarts() throws Exception {
     List<Path> path = new ArrayList<>(List.of(House.ROOT.resolve("bootstrap/target/lib")));
-    path.add(House.ROOT.resolve("bootstrap/benchmarks/target/lib")); // not part of the distribution
+    path.addAll(modulesOfBenchmarks()); // not part of the distribution
     path.add(House.ROOT.resolve("bootstrap/embedded/target/classes")); // nor is this
     path.add(House.ROOT.resolve("architecture-tests/target/layer-classes"));
     ModuleFinder finder = ModuleFinder.of(path.toArray(Path[]::new));
