@@ -41,14 +41,15 @@ public final class AsyncLeases {
    */
   public CompletableFuture<Lease> open(Duration timeToLive) {
     long began = System.nanoTime();
-    return started(grant(timeToLive, state -> new Lease(core, deadline, state, began)));
+    return started(
+        grant(timeToLive, state -> new Lease(core, deadline, LeaseTimes.of(state, began))));
   }
 
   /** Renews an existing lease until it is closed. The result is empty if the lease is gone. */
   public CompletableFuture<Optional<Lease>> keepAlive(long id) {
     long began = System.nanoTime();
     CompletableFuture<Optional<Lease>> lease =
-        renew(id, state -> new Lease(core, deadline, state, began));
+        renew(id, state -> new Lease(core, deadline, LeaseTimes.of(state, began)));
     var unused = lease.thenAccept(found -> found.ifPresent(Lease::start));
     return lease;
   }

@@ -38,6 +38,25 @@ final class Blocking {
     }
   }
 
+  /**
+   * Waits until the call has ended in any way, even in an interrupted thread, which must release
+   * its locks, too. A further interrupt ends the wait, but not the call.
+   */
+  static void awaitEnd(CompletableFuture<?> call) {
+    boolean isInterrupted = Thread.interrupted();
+    try {
+      call.get();
+    } catch (InterruptedException e) {
+      isInterrupted = true;
+    } catch (ExecutionException failed) {
+      return;
+    } finally {
+      if (isInterrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
   private static RuntimeException unwrapped(ExecutionException failed) {
     return failed.getCause() instanceof RaftKvException failure
         ? failure.withCallerStack()

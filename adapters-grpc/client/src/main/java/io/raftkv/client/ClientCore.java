@@ -27,6 +27,7 @@ final class ClientCore {
   private final Endpoints endpoints;
   private final LeaseRenewals renewals = new LeaseRenewals(this);
   private final SharedPuts sharedPuts = new SharedPuts(this);
+  private final SpareLeases spareLeases = new SpareLeases(this);
   private final Losses losses = new Losses();
   private final Router router = new Router(this);
   private final NearestEndpoint nearest = new NearestEndpoint(this);
@@ -80,6 +81,10 @@ final class ClientCore {
 
   SharedPuts sharedPuts() {
     return sharedPuts;
+  }
+
+  SpareLeases spareLeases() {
+    return spareLeases;
   }
 
   WriteWindow window() {
@@ -149,11 +154,12 @@ final class ClientCore {
     if (closed) {
       return;
     }
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(CLOSE_SECONDS_MAX);
+    spareLeases.close();
     closed = true;
     pending.forEach(Pending::clientClosed);
     router.close();
     endpoints.all().forEach(Endpoint::close);
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(CLOSE_SECONDS_MAX);
     try {
       for (Endpoint endpoint : endpoints.all()) {
         endpoint.awaitClosed(deadline - System.nanoTime());

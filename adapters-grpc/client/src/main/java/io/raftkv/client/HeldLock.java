@@ -2,6 +2,7 @@ package io.raftkv.client;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A lock that this client holds, or an election that it has won. It renews its lease until it is
@@ -15,9 +16,16 @@ public final class HeldLock implements AutoCloseable {
   private final Lease lease;
   private final Contender contender;
 
-  HeldLock(Lease lease, Contender contender) {
+  /**
+   * Releases the lock, and keeps the lease for a later one. Null if the lease must end with the
+   * lock.
+   */
+  private volatile @Nullable Runnable unlock;
+
+  HeldLock(Lease lease, Contender contender, @Nullable Runnable unlock) {
     this.lease = lease;
     this.contender = contender;
+    this.unlock = unlock;
   }
 
   /** Returns the fencing token. It is greater than the tokens of all earlier holders. */
@@ -30,8 +38,9 @@ public final class HeldLock implements AutoCloseable {
     return contender.key();
   }
 
-  /** Returns the lease of the lock. Other keys can be attached to it. */
+  /** Returns the lease of the lock. Other keys can be attached to it, and end with the lock. */
   public Lease lease() {
+    unlock = null;
     return lease;
   }
 
@@ -67,9 +76,14 @@ public final class HeldLock implements AutoCloseable {
     lease.onLost(action);
   }
 
-  /** Releases the lock, as {@link Lease#close} ends a lease. */
+  /** Releases the lock. It waits for the server as {@link Lease#close} does. */
   @Override
   public void close() {
-    lease.close();
+    Runnable keepingLease = unlock;
+    if (keepingLease == null) {
+      lease.close();
+    } else {
+      keepingLease.run();
+    }
   }
 }

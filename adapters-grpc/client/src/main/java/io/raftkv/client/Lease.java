@@ -2,7 +2,6 @@ package io.raftkv.client;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -16,12 +15,6 @@ import org.jspecify.annotations.Nullable;
  * lease is then lost, and stays lost.
  */
 public final class Lease implements AutoCloseable {
-  /** The number of renewals in a time to live, so that two may fail. */
-  private static final int RENEWALS_PER_LIFE = 3;
-
-  /** The part of the time to live by which the clocks of client and server may differ. */
-  private static final int CLOCK_DRIFT = 1_000;
-
   /** The longest time for which the holder of a lock waits to learn why it has lost the lock. */
   private static final Duration CAUSE_TIMEOUT = Duration.ofSeconds(1);
 
@@ -36,37 +29,33 @@ public final class Lease implements AutoCloseable {
   private final ClientCore.Pending pending = this::clientClosed;
 
   private final ReentrantLock lock = new ReentrantLock(); // guards the fields below
-  private Duration timeToLive;
-  private long renewsAt;
-  private long endsAt;
+  private LeaseTimes times;
   private @Nullable RaftKvException lastFailure; // since the last successful renewal
   private @Nullable Future<?> timer;
   private boolean over; // whether the lease counts as gone, which is final
   private boolean ended; // whether the renewals have ended
 
-  /**
-   * Creates a lease, whose renewals {@link #start} begins.
-   *
-   * @param sentAt a moment before the server was asked for the state
-   */
-  Lease(ClientCore core, Duration deadline, LeaseState state, long sentAt) {
+  /** Creates a lease, whose renewals {@link #start} begins. */
+  Lease(ClientCore core, Duration deadline, LeaseTimes times) {
     this.core = core;
     this.deadline = deadline;
-    this.id = state.id();
-    this.timeToLive = state.timeToLive();
-    extend(sentAt, state.remaining());
+    this.id = times.id();
+    this.times = times;
   }
 
-  private void extend(long sentAt, Duration remaining) {
-    long nanos = remaining.toNanos();
-    renewsAt = sentAt + nanos / RENEWALS_PER_LIFE;
-    endsAt = sentAt + nanos - nanos / CLOCK_DRIFT;
+  private LeaseTimes times() {
+    lock.lock();
+    try {
+      return times;
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** Begins to renew the lease. */
   void start() {
     if (core.register(pending)) {
-      renewAfter(renewsAt - System.nanoTime());
+      renewAfter(times().renewsAt() - System.nanoTime());
     } else {
       clientClosed();
     }
@@ -79,12 +68,7 @@ public final class Lease implements AutoCloseable {
 
   /** Returns the time for which the keys stay after the last renewal. */
   public Duration timeToLive() {
-    lock.lock();
-    try {
-      return timeToLive;
-    } finally {
-      lock.unlock();
-    }
+    return times().timeToLive();
   }
 
   /**
@@ -96,7 +80,7 @@ public final class Lease implements AutoCloseable {
   public boolean isAlive() {
     lock.lock();
     try {
-      over |= System.nanoTime() - endsAt >= 0;
+      over |= System.nanoTime() - times.endsAt() >= 0;
       return !over;
     } finally {
       lock.unlock();
@@ -138,7 +122,7 @@ public final class Lease implements AutoCloseable {
       if (ended) {
         return;
       }
-      left = endsAt - System.nanoTime();
+      left = times.endsAt() - System.nanoTime();
       last = lastFailure;
     } finally {
       lock.unlock();
@@ -146,7 +130,7 @@ public final class Lease implements AutoCloseable {
     if (left <= 0) {
       lose(expired(last));
     } else {
-      long timeout = Math.min(left / RENEWALS_PER_LIFE, deadline.toNanos());
+      long timeout = Math.min(left / LeaseTimes.RENEWALS_PER_LIFE, deadline.toNanos());
       core.renewals().add(this, Math.min(left, Math.max(timeout, TIMEOUT_NANOS_LEAST)));
     }
   }
@@ -170,13 +154,12 @@ public final class Lease implements AutoCloseable {
     try {
       lastFailure = null;
       if (alive) {
-        timeToLive = state.timeToLive();
-        extend(sentAt, state.remaining());
+        times = times.renewed(state, sentAt);
       }
     } finally {
       lock.unlock();
     }
-    renewAfter(alive ? renewsAt - System.nanoTime() : 0);
+    renewAfter(alive ? times().renewsAt() - System.nanoTime() : 0);
   }
 
   /** Tries again after a failed renewal. */
@@ -188,7 +171,7 @@ public final class Lease implements AutoCloseable {
       if (lastFailure == null || !why.code().equals(RaftKvException.DEADLINE_EXCEEDED)) {
         lastFailure = why;
       }
-      left = endsAt - System.nanoTime();
+      left = times.endsAt() - System.nanoTime();
     } finally {
       lock.unlock();
     }
@@ -243,12 +226,13 @@ public final class Lease implements AutoCloseable {
     }
   }
 
-  /** Ends the renewals. Returns whether the lease was alive. */
+  /** Ends the renewals. Returns whether the lease was alive, and so true to one caller at most. */
   private boolean end() {
-    boolean alive = isAlive();
+    boolean alive;
     Future<?> scheduled;
     lock.lock();
     try {
+      alive = isAlive();
       over = true;
       ended = true;
       scheduled = timer;
@@ -269,28 +253,21 @@ public final class Lease implements AutoCloseable {
    */
   @Override
   public void close() {
-    boolean isInterrupted =
-        Thread.interrupted(); // an interrupted holder must release its lock, too
-    try {
-      closeAsync().get();
-    } catch (InterruptedException e) {
-      isInterrupted = true; // the revocation goes on without this thread
-    } catch (ExecutionException unanswered) {
-      return; // the lease ends by itself
-    } finally {
-      if (isInterrupted) {
-        Thread.currentThread().interrupt();
-      }
-    }
+    Blocking.awaitEnd(closeAsync()); // without an answer, the lease ends by itself
   }
 
   /** Closes the lease without waiting. The future fails if no server answers. */
   public CompletableFuture<?> closeAsync() {
+    return detach() == null
+        ? CompletableFuture.completedFuture(null)
+        : new AsyncLeases(core, deadline).revoke(id);
+  }
+
+  /** Closes this object, but not the lease in the store. Returns null if it is closed or lost. */
+  @Nullable LeaseTimes detach() {
     boolean alive = end();
     lost.cancel(false);
-    return alive
-        ? new AsyncLeases(core, deadline).revoke(id)
-        : CompletableFuture.completedFuture(null);
+    return alive ? times() : null;
   }
 
   private void clientClosed() {

@@ -4,17 +4,22 @@ import com.google.protobuf.ByteString;
 import io.raftkv.protocol.v1.GetQueueRequest;
 import io.raftkv.protocol.v1.LockGrpc;
 import io.raftkv.protocol.v1.LockRequest;
+import io.raftkv.protocol.v1.LockResponse;
+import io.raftkv.protocol.v1.UnlockRequest;
+import io.raftkv.protocol.v1.UnlockResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A lock that one client at a time can hold. Waiting clients get it in the order in which they
- * asked. Each acquisition has a lease of its own, so threads of one client exclude each other, too.
- * The lock is not reentrant: a holder that acquires it again waits for itself. Thread-safe. Methods
- * throw {@link RaftKvException} if a call fails.
+ * asked. No two acquisitions have the same lease at a time, so threads of one client exclude each
+ * other, too. The lock is not reentrant: a holder that acquires it again waits for itself.
+ * Thread-safe. Methods throw {@link RaftKvException} if a call fails.
  *
  * <pre>{@code
  * try (HeldLock lock = client.lock("jobs/nightly").acquire()) {
@@ -38,6 +43,9 @@ public final class Lock {
           "timeout",
           "recovering",
           "shutting_down");
+
+  /** Failures of a spare lease that somebody has revoked, or that other credentials have got. */
+  private static final Set<String> LEASE_CODES = Set.of("lease_not_found", "forbidden");
 
   private final ClientCore core;
   private final Duration deadline;
@@ -81,18 +89,43 @@ public final class Lock {
 
   Optional<HeldLock> acquire(ByteSequence value, Duration timeout) {
     long began = System.nanoTime();
+    LeaseTimes spare = core.spareLeases().take(timeToLive);
+    if (spare != null) {
+      Lease lease = new Lease(core, deadline, spare);
+      lease.start();
+      try {
+        return acquire(lease, value, timeout, began);
+      } catch (RaftKvException failure) {
+        if (!LEASE_CODES.contains(failure.code())) {
+          throw failure;
+        }
+      }
+    }
     Lease lease = Blocking.of(new AsyncLeases(core, deadline).open(timeToLive));
+    return acquire(lease, value, timeout, began);
+  }
+
+  /**
+   * Contends with the lease, and ends it unless it gets the lock. A later lock may use the lease
+   * only if no request is still on its way, which would create the key again after the release.
+   */
+  private Optional<HeldLock> acquire(
+      Lease lease, ByteSequence value, Duration timeout, long began) {
     boolean held = false;
     try {
-      while (true) {
-        long left = nanosOf(timeout) - (System.nanoTime() - began);
-        Optional<Contender> contender = request(lease, value, Math.max(0, left));
-        if (contender.isPresent()) {
+      for (boolean isFirst = true; ; isFirst = false) {
+        long left = Math.max(0, nanosOf(timeout) - (System.nanoTime() - began));
+        var request = request(lease, value, left);
+        LockResponse won = await(request, lease, left).orElse(null);
+        if (won != null) {
+          Contender holder = Contender.of(won.getHolder());
           held = true;
-          LockKeyWatch.start(core, lease, contender.get());
-          return Optional.of(new HeldLock(lease, contender.get()));
+          LockKeyWatch.start(core, lease, holder);
+          boolean keepsLease = won.getLeaseReusable() && isFirst && !request.wasRepeated();
+          return Optional.of(
+              new HeldLock(lease, holder, keepsLease ? () -> unlock(lease, holder) : null));
         }
-        if (left <= 0) {
+        if (left == 0) {
           return Optional.empty();
         }
       }
@@ -107,7 +140,8 @@ public final class Lock {
    * Waits in one short request, so that a server that fails meanwhile is soon replaced. The
    * position in the queue is kept between two requests.
    */
-  private Optional<Contender> request(Lease lease, ByteSequence value, long nanosLeft) {
+  private RetriedCall<?, ?, Optional<LockResponse>> request(
+      Lease lease, ByteSequence value, long nanosLeft) {
     long most =
         Math.min(
             REQUEST_MAX.toNanos(),
@@ -120,26 +154,62 @@ public final class Lock {
             .setValue(Messages.bytes(value))
             .setKeepPlace(true)
             .build();
+    return RetriedCall.start(
+        core,
+        CallSpec.repeatable(LockGrpc.getLockMethod(), request, Optional::of)
+            .expecting(
+                failure ->
+                    failure.fromServer() && failure.code().equals("lock_taken")
+                        ? Optional.empty()
+                        : null),
+        deadline);
+  }
+
+  private static Optional<LockResponse> await(
+      CompletableFuture<Optional<LockResponse>> request, Lease lease, long nanosLeft) {
     try {
-      return Blocking.of(
-          RetriedCall.start(
-              core,
-              CallSpec.repeatable(
-                      LockGrpc.getLockMethod(),
-                      request,
-                      response -> Optional.of(Contender.of(response.getHolder())))
-                  .expecting(
-                      failure ->
-                          failure.fromServer() && failure.code().equals("lock_taken")
-                              ? Optional.empty()
-                              : null),
-              deadline));
+      return Blocking.of(request);
     } catch (RaftKvException failure) {
       if (nanosLeft > 0 && lease.isAlive() && TRANSIENT_CODES.contains(failure.code())) {
         return Optional.empty();
       }
       throw failure;
     }
+  }
+
+  /** Removes the holder's key, and keeps the lease for a later lock. */
+  private void unlock(Lease lease, Contender holder) {
+    LeaseTimes times = lease.detach();
+    if (times == null) {
+      return;
+    }
+    UnlockRequest request =
+        UnlockRequest.newBuilder()
+            .setName(name)
+            .setLease(times.id())
+            .setToken(holder.token())
+            .build();
+    var call =
+        RetriedCall.start(
+            core,
+            CallSpec.repeatable(LockGrpc.getUnlockMethod(), request, UnlockResponse::getReleased),
+            deadline);
+    Blocking.awaitEnd(
+        call.handle((released, failure) -> unlocked(times, call.wasRepeated(), released, failure))
+            .thenCompose(revocation -> revocation));
+  }
+
+  /** Keeps or revokes the lease. Returns what the holder has yet to wait for. */
+  private CompletableFuture<?> unlocked(
+      LeaseTimes times, boolean wasRepeated, @Nullable Boolean released, @Nullable Throwable why) {
+    if (Boolean.TRUE.equals(released) && !wasRepeated) {
+      core.spareLeases().add(times);
+      return CompletableFuture.completedFuture(null);
+    }
+    CompletableFuture<?> revocation = new AsyncLeases(core, deadline).revoke(times.id());
+    boolean isDeadlineUsed =
+        why instanceof RaftKvException failure && TRANSIENT_CODES.contains(failure.code());
+    return isDeadlineUsed ? CompletableFuture.completedFuture(null) : revocation;
   }
 
   /**

@@ -66,13 +66,13 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
         spec.kind() == CallKind.WRITE ? core.window().slot(spec.weight(), this::admitted) : null;
   }
 
-  static <Q extends MessageLite, R, T extends @Nullable Object> CompletableFuture<T> start(
+  static <Q extends MessageLite, R, T extends @Nullable Object> RetriedCall<Q, R, T> start(
       ClientCore core, CallSpec<Q, R, T> spec, Duration deadline) {
     return start(core, spec, deadline, ChangeHeaders.NONE);
   }
 
   /** Starts a write that belongs to a change. */
-  static <Q extends MessageLite, R, T extends @Nullable Object> CompletableFuture<T> start(
+  static <Q extends MessageLite, R, T extends @Nullable Object> RetriedCall<Q, R, T> start(
       ClientCore core, CallSpec<Q, R, T> spec, Duration deadline, ChangeHeaders change) {
     RetriedCall<Q, R, T> call = new RetriedCall<>(core, spec, deadline, change);
     if (core.register(call)) {
@@ -380,6 +380,16 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
       slot.leave();
     }
     return true;
+  }
+
+  /** Returns whether there were several attempts. A server may still apply an earlier one. */
+  boolean wasRepeated() {
+    lock.lock();
+    try {
+      return attempts > 1;
+    } finally {
+      lock.unlock();
+    }
   }
 
   @Override

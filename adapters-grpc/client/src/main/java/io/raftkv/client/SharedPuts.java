@@ -20,7 +20,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * meanwhile. Each put keeps its own request id, result and retries. Thread-safe.
  */
 final class SharedPuts {
-  /** The writes under way from which sharing saves more than the change of thread costs. */
+  /** The weight of the window from which puts are shared. Fewer would seldom meet in a message. */
   private static final int WRITES_LEAST = 8;
 
   private static final int PUT_BYTES_MAX = 2 << 10;
@@ -28,14 +28,13 @@ final class SharedPuts {
   /** The size of a message that a server takes without a turn for its memory. */
   private static final int MESSAGE_BYTES_MAX = 8 << 10;
 
-  /** The bytes that a message needs for a put's tag and length. */
-  private static final int FRAME_BYTES = 3;
+  private static final int TAG_AND_LENGTH_BYTES = 3;
 
   /** The size of a response in which all puts have failed, with room to spare. */
   private static final int RESPONSE_BYTES_MAX = 256 << 10;
 
   /** The most by which sharing a call prolongs the timeout of a put. */
-  private static final long SLACK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long EXTRA_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /** The time for which puts go alone after a refusal, such as that of a server before 1.3.0. */
   private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -116,7 +115,7 @@ final class SharedPuts {
     List<Put> together = new ArrayList<>();
     int bytes = 0;
     for (Put put : all) {
-      int size = put.request().getSerializedSize() + FRAME_BYTES;
+      int size = put.request().getSerializedSize() + TAG_AND_LENGTH_BYTES;
       if (!together.isEmpty() && (bytes + size > MESSAGE_BYTES_MAX || !fits(together, put))) {
         send(together);
         together = new ArrayList<>();
@@ -134,7 +133,7 @@ final class SharedPuts {
     Put first = together.get(0);
     return together.size() < WriteWindow.WEIGHT_MAX
         && put.attempt().endpoint().equals(first.attempt().endpoint())
-        && Math.abs(put.endsAt() - first.endsAt()) <= SLACK_NANOS / 2;
+        && Math.abs(put.endsAt() - first.endsAt()) <= EXTRA_TIMEOUT_NANOS / 2;
   }
 
   private void send(List<Put> puts) {

@@ -206,5 +206,10 @@ final class AuthorizingLocks implements Locks {
     public void cancel() {
       request.cancel();
     }
+
+    @Override
+    public boolean isSettled() {
+      return request.isSettled();
+    }
   }
 }

@@ -59,6 +59,7 @@ final class LockAttempt extends LockQueueWaiter<Acquired> {
   private long token;
   private long written; // the revision of this request's write; 0 before it
   private int repeats;
+  private volatile boolean isSettled = true;
   private boolean left;
   private @Nullable Contender kept; // this contender, if it was first when it was to leave
 
@@ -167,6 +168,7 @@ final class LockAttempt extends LockQueueWaiter<Acquired> {
       }
       case OrderedTxnReply.Unread _ -> retry(this::join);
       case OrderedTxnReply.Failed(WriteReply.Unknown why) -> {
+        isSettled = false;
         // A repetition finds the key if the write was applied. So it reveals the outcome.
         if (repeats++ < REPEATS_MAX) {
           retry(this::join);
@@ -181,6 +183,11 @@ final class LockAttempt extends LockQueueWaiter<Acquired> {
       case OrderedTxnReply.Failed(WriteReply why) -> fail(new LockReply.Failed<>(why));
       case OrderedTxnReply.Invalid invalid -> throw new IllegalStateException(invalid.toString());
     }
+  }
+
+  @Override
+  public boolean isSettled() {
+    return isSettled;
   }
 
   @Override

@@ -85,6 +85,28 @@ final class LockAttemptTest {
     assertFalse(acquire(fixture, 2).reply().isDone());
   }
 
+  @Test
+  void onlyARequestThatIsNotSettledCanJoinAgainAfterItsRelease() {
+    Set<String> ends = new HashSet<>();
+    for (long seed = 0; seed < 1_000; seed++) {
+      LockFixture fixture = new LockFixture(seed, 100);
+      var _ = fixture.store.leases().grant(Duration.ofSeconds(5), 1);
+      fixture.settle();
+      fixture.faults = 50;
+      var request = fixture.locks.acquire(request(1));
+      while (!request.reply().isDone()) {
+        fixture.step();
+      }
+      if (request.reply().join() instanceof LockReply.Done<Locks.Acquired>(var won)) {
+        fixture.faults = 0;
+        var _ = fixture.locks.release(Key.of("job"), 1, won.contender().token());
+        fixture.settle();
+        ends.add((request.isSettled() ? "settled " : "open ") + fixture.keys());
+      }
+    }
+    assertEquals(Set.of("settled []", "open []", "open [job/1]"), ends);
+  }
+
   private static Locks.Pending<Locks.Acquired> acquire(LockFixture fixture, long lease) {
     var _ = fixture.store.leases().grant(Duration.ofSeconds(5), lease);
     fixture.settle();

@@ -81,7 +81,7 @@ final class SharedPutsTest {
     return client;
   }
 
-  private static ClientCore coreOf(RaftKvClient client) {
+  static ClientCore coreOf(RaftKvClient client) {
     try {
       Field field = RaftKvClient.class.getDeclaredField("core");
       field.setAccessible(true);
@@ -225,6 +225,23 @@ final class SharedPutsTest {
   }
 
   @Test
+  void aCallCarriesEightKibibytesAtMost() throws IOException {
+    RaftKvClient client = connect();
+    atOnce(_ -> client.async().put("k", "v".repeat(1_900))).forEach(CompletableFuture::join);
+    assertEquals(Math.ceilDiv(PUTS - ALONE, 4), sharedCalls());
+  }
+
+  @Test
+  void aResponseWithTooFewResultsConfirmsNoPut() throws IOException {
+    Stub faulty = new Stub(Status.OK);
+    RaftKvClient client = connect(faulty);
+    faulty.refuses = true;
+    List<CompletableFuture<Written>> puts = atOnce(_ -> client.async().put("k", "v"));
+    puts.subList(ALONE, PUTS)
+        .forEach(put -> assertEquals(Outcome.UNKNOWN, FutureFailures.of(put).outcome()));
+  }
+
+  @Test
   void aServerWithoutTheMethodIsAskedOnce() throws IOException {
     Stub old = new Stub(Status.UNIMPLEMENTED);
     RaftKvClient client = connect(old);
@@ -276,7 +293,13 @@ final class SharedPutsTest {
     @Override
     public void putEach(PutEachRequest request, StreamObserver<PutEachResponse> client) {
       shared.addAndGet(request.getPutsCount());
-      client.onError(ofSharedCalls.asException());
+      if (ofSharedCalls.isOk()) { // with one result only
+        var done = PutEachResponse.Result.newBuilder().setDone(PutResponse.getDefaultInstance());
+        client.onNext(PutEachResponse.newBuilder().addResults(done).build());
+        client.onCompleted();
+      } else {
+        client.onError(ofSharedCalls.asException());
+      }
     }
   }
 }

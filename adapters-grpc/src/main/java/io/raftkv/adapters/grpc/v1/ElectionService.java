@@ -32,7 +32,7 @@ public final class ElectionService extends LeaderElectionGrpc.LeaderElectionImpl
         request.hasWaitMillis() ? request.getWaitMillis() : null,
         request.getValue(),
         request.getKeepPlace(),
-        leader -> CampaignResponse.newBuilder().setLeader(leader).build());
+        won -> CampaignResponse.newBuilder().setLeader(won.getHolder()).build());
   }
 
   @Override

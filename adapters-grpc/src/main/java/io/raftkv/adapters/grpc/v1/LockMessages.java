@@ -14,7 +14,9 @@ import io.raftkv.application.problem.LockProblems;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
 import io.raftkv.protocol.v1.Contender;
+import io.raftkv.protocol.v1.LockResponse;
 import java.time.Duration;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +61,7 @@ public record LockMessages(int maxKeyBytes, int maxValueBytes) {
       @Nullable Long waitMillis,
       ByteString value,
       boolean keepsPlace,
-      Function<Contender, R> response) {
+      Function<LockResponse, R> response) {
     respond(
         client,
         () ->
@@ -72,7 +74,12 @@ public record LockMessages(int maxKeyBytes, int maxValueBytes) {
                         value(value),
                         waitMillis == null ? Locks.UNLIMITED : timeout(waitMillis),
                         keepsPlace)),
-        acquired -> response.apply(message(acquired.contender())));
+        (request, acquired) ->
+            response.apply(
+                LockResponse.newBuilder()
+                    .setHolder(message(acquired.contender()))
+                    .setLeaseReusable(request.isSettled())
+                    .build()));
   }
 
   /** Waits for another leader than the one with this revision. */
@@ -87,12 +94,17 @@ public record LockMessages(int maxKeyBytes, int maxValueBytes) {
 
   /** Responds with the result of a request, which ends if the client cancels the call. */
   static <T, R> void respond(StreamObserver<R> client, Start<T> start, Function<T, R> response) {
+    respond(client, start, (_, result) -> response.apply(result));
+  }
+
+  private static <T, R> void respond(
+      StreamObserver<R> client, Start<T> start, BiFunction<Locks.Pending<T>, T, R> response) {
     UnaryResponder.handle(
         client,
         responder -> {
           Locks.Pending<T> request = start.begin();
           ((ServerCallStreamObserver<R>) client).setOnCancelHandler(request::cancel);
-          responder.respond(request.reply(), reply -> response.apply(done(reply)));
+          responder.respond(request.reply(), reply -> response.apply(request, done(reply)));
         });
   }
 

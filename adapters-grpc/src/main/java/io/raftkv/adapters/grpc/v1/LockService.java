@@ -30,7 +30,7 @@ public final class LockService extends LockGrpc.LockImplBase {
         request.hasWaitMillis() ? request.getWaitMillis() : null,
         request.getValue(),
         request.getKeepPlace(),
-        holder -> LockResponse.newBuilder().setHolder(holder).build());
+        response -> response);
   }
 
   @Override

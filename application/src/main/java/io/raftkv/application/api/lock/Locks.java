@@ -163,5 +163,13 @@ public interface Locks {
      * missing becomes {@link LockReply.Lost}.
      */
     void cancel();
+
+    /**
+     * Returns whether the outcome of every write of this request is known. Otherwise a write may
+     * still come after the release, and create the contender again. Valid after the reply.
+     */
+    default boolean isSettled() {
+      return false;
+    }
   }
 }

@@ -80,6 +80,7 @@ final class FakeLocks {
     if (keys.get(key(request.getName(), request.getLease())) == null) {
       throw lost();
     }
+    // The lease is not reusable: a test that moves the time expects a lock to have its full time.
     return first == null || first.getLease() != request.getLease()
         ? null
         : LockResponse.newBuilder().setHolder(first).build();

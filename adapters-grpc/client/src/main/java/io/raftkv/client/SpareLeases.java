@@ -1,0 +1,116 @@
+package io.raftkv.client;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the leases of released locks for the next acquisitions, which then need no grant. A spare
+ * lease has no keys, so its loss is reported to nobody. Thread-safe.
+ */
+final class SpareLeases {
+  static final int SPARES_MAX = 64;
+
+  /** The age of a lease, in times to live, from which it is not kept. An idle client has none. */
+  static final int LIVES_MAX = 20;
+
+  /** The time for which the closing of a client waits for the revocations. */
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+
+  private final ClientCore core;
+  private final ReentrantLock lock = new ReentrantLock(); // guards the fields below
+  private final Deque<Spare> spares = new ArrayDeque<>();
+  private boolean isClosed;
+
+  private record Spare(LeaseTimes times, Future<?> timer) {}
+
+  SpareLeases(ClientCore core) {
+    this.core = core;
+  }
+
+  /** Removes a lease with this time to live whose renewal is not yet due, if there is one. */
+  @Nullable LeaseTimes take(Duration timeToLive) {
+    Duration granted = TimesToLive.ofLease(TimesToLive.millis(timeToLive));
+    long now = System.nanoTime();
+    lock.lock();
+    try {
+      for (Iterator<Spare> all = spares.iterator(); all.hasNext(); ) {
+        Spare spare = all.next();
+        if (spare.times().timeToLive().equals(granted) && now - spare.times().renewsAt() < 0) {
+          all.remove();
+          spare.timer().cancel(false);
+          return spare.times();
+        }
+      }
+      return null;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Keeps a lease alive for a later lock, or else revokes it. Does not block. */
+  void add(LeaseTimes times) {
+    long now = System.nanoTime();
+    lock.lock();
+    try {
+      if (!isClosed && spares.size() < SPARES_MAX && times.lives(now) < LIVES_MAX) {
+        Duration delay = Duration.ofNanos(times.renewsAt() - now);
+        spares.addFirst(new Spare(times, core.threads().after(delay, () -> renew(times))));
+        return;
+      }
+    } finally {
+      lock.unlock();
+    }
+    var unused = leases().revoke(times.id());
+  }
+
+  /** Renews the lease, unless a lock has taken it. If that fails, the lease ends by itself. */
+  private void renew(LeaseTimes times) {
+    lock.lock();
+    try {
+      if (!spares.removeIf(spare -> spare.times().equals(times))) {
+        return;
+      }
+    } finally {
+      lock.unlock();
+    }
+    long sentAt = System.nanoTime();
+    var unused =
+        leases()
+            .renew(times.id())
+            .thenAccept(found -> found.ifPresent(state -> add(times.renewed(state, sentAt))));
+  }
+
+  private AsyncLeases leases() {
+    return new AsyncLeases(core, core.settings().deadline());
+  }
+
+  /** Revokes all spare leases. Blocks for a second at most. */
+  void close() {
+    List<Spare> all;
+    lock.lock();
+    try {
+      isClosed = true;
+      all = List.copyOf(spares);
+      spares.clear();
+    } finally {
+      lock.unlock();
+    }
+    AsyncLeases leases = new AsyncLeases(core, CLOSE_TIMEOUT);
+    CompletableFuture<?>[] revocations =
+        all.stream()
+            .map(spare -> leases.revoke(spare.times().id()))
+            .toArray(CompletableFuture<?>[]::new);
+    // The application's executor, which completes these futures, may have ended already.
+    Blocking.awaitEnd(
+        CompletableFuture.allOf(revocations)
+            .orTimeout(CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS));
+  }
+}
