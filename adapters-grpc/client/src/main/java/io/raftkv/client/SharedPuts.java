@@ -40,9 +40,8 @@ final class SharedPuts {
   private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final ClientCore core;
-  private final ReentrantLock lock = new ReentrantLock(); // guards the next two fields
+  private final ReentrantLock lock = new ReentrantLock(); // guards the list
   private List<Put> waiting = new ArrayList<>();
-  private boolean isScheduled; // whether a thread will send the waiting puts
   private volatile long resumesAt = System.nanoTime();
 
   /** An attempt of a put that has not begun. */
@@ -75,31 +74,17 @@ final class SharedPuts {
   }
 
   void add(Put put) {
+    boolean isFirst;
     lock.lock();
     try {
+      isFirst = waiting.isEmpty();
       waiting.add(put);
     } finally {
       lock.unlock();
     }
-    if (mustSchedule()) {
-      schedule();
+    if (isFirst) { // the context of one caller must not cancel the puts of others
+      core.threads().executeOwn(Context.ROOT.wrap(this::sendWaiting));
     }
-  }
-
-  /** Returns true to one caller for each sending. That caller must call {@link #schedule}. */
-  private boolean mustSchedule() {
-    lock.lock();
-    try {
-      boolean isFirst = !isScheduled;
-      isScheduled = true;
-      return isFirst;
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  private void schedule() { // the context of one caller must not cancel the puts of others
-    core.threads().executeOwn(Context.ROOT.wrap(this::sendWaiting));
   }
 
   private void sendWaiting() {
@@ -108,7 +93,6 @@ final class SharedPuts {
     try {
       all = waiting;
       waiting = new ArrayList<>();
-      isScheduled = false;
     } finally {
       lock.unlock();
     }
@@ -156,13 +140,8 @@ final class SharedPuts {
         .begin(KVGrpc.getPutEachMethod(), request.build(), newest.headers(), nanos);
   }
 
-  /**
-   * Ends each put on a thread of its own, since the application's callbacks may block. They often
-   * begin further puts, so the next sending queues behind them. That needs the client's own
-   * executor, which never makes this thread wait.
-   */
+  /** Ends each put on a thread of its own, since the application's callbacks may block. */
   private void answered(List<Put> puts, PutEachResponse response) {
-    boolean sendsAfterwards = core.settings().executor() == null && mustSchedule();
     for (int i = 0; i < puts.size(); i++) {
       Attempt<PutRequest, PutResponse> attempt = puts.get(i).attempt();
       PutEachResponse.Result result =
@@ -170,9 +149,6 @@ final class SharedPuts {
               ? response.getResults(i)
               : PutEachResponse.Result.getDefaultInstance();
       core.threads().execute(() -> end(attempt, result));
-    }
-    if (sendsAfterwards) {
-      schedule();
     }
   }
 
