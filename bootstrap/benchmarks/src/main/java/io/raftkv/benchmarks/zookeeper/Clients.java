@@ -21,9 +21,15 @@ final class Clients implements AutoCloseable {
   /**
    * The figures of one round. All but the rate are for one request.
    *
+   * @param compilerMicros the part of the servers' CPU time that their JIT compilers took
    * @param wakeUps the voluntary context switches of all servers
    */
-  record Round(double perSecond, double serverMicros, double clientMicros, double wakeUps) {}
+  record Round(
+      double perSecond,
+      double serverMicros,
+      double compilerMicros,
+      double clientMicros,
+      double wakeUps) {}
 
   Clients(Processes servers, IntFunction<NodeClient> connect) {
     this.servers = servers;
@@ -46,6 +52,7 @@ final class Clients implements AutoCloseable {
   Round run(Load load, Duration time) throws IOException {
     double wakeUps = servers.wakeUps();
     Duration serverCpu = servers.cpu();
+    Duration compilerCpu = servers.compilerCpu();
     Duration clientCpu = ownCpu();
     long before = sent.get();
     long began = System.nanoTime();
@@ -63,6 +70,7 @@ final class Clients implements AutoCloseable {
     return new Round(
         requests / seconds,
         servers.cpu().minus(serverCpu).toNanos() / 1e3 / requests,
+        servers.compilerCpu().minus(compilerCpu).toNanos() / 1e3 / requests,
         ownCpu().minus(clientCpu).toNanos() / 1e3 / requests,
         (servers.wakeUps() - wakeUps) / requests);
   }

@@ -80,6 +80,7 @@ public final class ZooKeeperComparison {
       Results<Round> rounds = inTurns(() -> a.run(load, time), () -> b.run(load, time));
       row(load.title + ", a second", rounds, Round::perSecond, load.rateGoal());
       row("… CPU of the servers, µs", rounds, Round::serverMicros, load.cpuGoal());
+      row("… of that JIT compilers", rounds, Round::compilerMicros, Goal.NONE);
       row("… CPU of the clients, µs", rounds, Round::clientMicros, Goal.NONE);
       if (load.underWay == 1) {
         row("… wake-ups of the servers", rounds, Round::wakeUps, Goal.NONE);
