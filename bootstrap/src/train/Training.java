@@ -1,3 +1,4 @@
+import io.raftkv.client.HeldLock;
 import io.raftkv.client.RaftKvClient;
 import io.raftkv.client.RangeQuery;
 import java.io.IOException;
@@ -213,7 +214,6 @@ final class Training {
   private void administer(TrainingCluster.Node node) throws IOException, InterruptedException {
     URI etcd = URI.create("http://" + node.etcd());
     sendSuccessfully(etcd, "GET", "/health", "");
-    sendSuccessfully(etcd, "POST", "/v3/kv/range", "{\"key\":\"AA==\"}");
     sendSuccessfully(node.http(), "POST", "/admin/snapshot", "");
   }
 
@@ -229,6 +229,7 @@ final class Training {
       calls.add(client.async().delete(keys + round % 500));
     }
     calls.forEach(CompletableFuture::join);
+    client.lock(keys + "lock").tryAcquire(Duration.ZERO).ifPresent(HeldLock::close);
   }
 
   private void sendRound(URI server, String key, int i) throws Exception {
