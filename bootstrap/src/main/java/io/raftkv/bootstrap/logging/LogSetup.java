@@ -4,6 +4,7 @@ import io.raftkv.bootstrap.audit.AuditTrail;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.LogSettings;
 import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.logging.LogConfiguration.Outputs;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,27 +17,16 @@ import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.core.Appender;
 import org.apache.logging.log4j.core.LoggerContext;
-import org.apache.logging.log4j.core.appender.ConsoleAppender;
 import org.apache.logging.log4j.core.config.AbstractConfiguration;
 import org.apache.logging.log4j.core.config.Configurator;
 import org.apache.logging.log4j.core.config.LoggerConfig;
-import org.apache.logging.log4j.core.config.builder.api.AppenderComponentBuilder;
-import org.apache.logging.log4j.core.config.builder.api.ConfigurationBuilder;
-import org.apache.logging.log4j.core.config.builder.api.ConfigurationBuilderFactory;
-import org.apache.logging.log4j.core.config.builder.api.LayoutComponentBuilder;
-import org.apache.logging.log4j.core.config.builder.impl.BuiltConfiguration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The configuration of Log4j: JSON lines or text, to the console or to files. Each output has a
  * queue, so that no caller waits for it.
  */
 public final class LogSetup {
-  // Lines about requests have the request's id in their text; trace and span are there if the
-  // client sent them.
-  private static final String TEXT =
-      "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{1}: %msg"
-          + "%notEmpty{ trace_id=%X{trace_id} span_id=%X{span_id}}%n%xEx";
-
   // The field names are those that log collectors expect; a stack trace is one field.
   private static final String JSON =
       """
@@ -60,10 +50,6 @@ public final class LogSetup {
       """
           + JSON.substring(1);
 
-  private static final Map<String, ConsoleAppender.Target> CONSOLES =
-      Map.of(
-          "stdout", ConsoleAppender.Target.SYSTEM_OUT, "stderr", ConsoleAppender.Target.SYSTEM_ERR);
-
   /** The time that the end of the process waits for the outputs. */
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
@@ -73,7 +59,7 @@ public final class LogSetup {
 
   /** Logs to standard output, without a queue. Call this before anything is logged. */
   public static void apply(String level, String format) {
-    var _ = apply(level, format.equals("json") ? JSON : TEXT, List.of("stdout"), 0, 0);
+    var _ = apply(level, format.equals("json") ? JSON : null, new Outputs(List.of("stdout"), 0, 0));
   }
 
   /**
@@ -89,7 +75,7 @@ public final class LogSetup {
             .distinct()
             .toList();
     for (String output : outputs) {
-      if (!CONSOLES.containsKey(output)) {
+      if (!LogConfiguration.isConsole(output)) {
         new FileOutputStream(output, true).close(); // Log4j would go on without the file
       }
     }
@@ -97,10 +83,11 @@ public final class LogSetup {
     LoggerContext context =
         apply(
             settings.value(Settings.LOG_LEVEL),
-            settings.value(Settings.LOG_FORMAT).equals("json") ? json : TEXT,
-            outputs,
-            settings.value(LogSettings.FILE_BYTES),
-            settings.value(LogSettings.FILES_KEPT));
+            settings.value(Settings.LOG_FORMAT).equals("json") ? json : null,
+            new Outputs(
+                outputs,
+                settings.value(LogSettings.FILE_BYTES),
+                settings.value(LogSettings.FILES_KEPT)));
     queues = outputs.stream().map(output -> queue(context, output)).toList();
   }
 
@@ -134,70 +121,14 @@ public final class LogSetup {
     properties.put("hostName", "");
   }
 
-  private static LoggerContext apply(
-      String level, String template, List<String> outputs, long fileBytes, long filesKept) {
-    boolean detailed = Level.toLevel(level).isLessSpecificThan(Level.DEBUG);
-    ConfigurationBuilder<BuiltConfiguration> builder =
-        ConfigurationBuilderFactory.newConfigurationBuilder();
-    LayoutComponentBuilder layout =
-        !template.equals(TEXT)
-            ? builder.newLayout("JsonTemplateLayout").addAttribute("eventTemplate", template)
-            : builder.newLayout("PatternLayout").addAttribute("pattern", TEXT);
-    var root = builder.newRootLogger(Level.toLevel(level));
-    for (String output : outputs) {
-      builder.add(appender(builder, output, fileBytes, filesKept).add(layout));
-      root.add(builder.newAppenderRef(output));
-    }
-    builder
-        .setStatusLevel(Level.ERROR)
-        .setShutdownHook("disable") // the server shuts the log down, after its own last lines
-
-        // Libraries log at info about themselves only.
-        .add(builder.newLogger("org.xnio", Level.WARN))
-        .add(builder.newLogger("org.jboss", Level.WARN))
-        .add(builder.newLogger("io.undertow", Level.WARN))
-        .add(builder.newLogger("org.apache.ratis", Level.WARN))
-        // It repeats every five seconds that a node does not answer. StatusGossip says it once.
-        .add(builder.newLogger("org.apache.ratis.grpc", detailed ? Level.WARN : Level.ERROR))
-        .add(builder.newLogger("software.amazon", Level.WARN))
-        .add(root);
-    BuiltConfiguration built = builder.build();
-    omitHostName(built);
+  private static LoggerContext apply(String level, @Nullable String jsonTemplate, Outputs outputs) {
+    var configuration = new LogConfiguration(Level.toLevel(level), jsonTemplate, outputs);
+    omitHostName(configuration);
     // Not reconfigure(), which begins with Log4j's defaults and would keep their shutdown hook.
-    LoggerContext context = Configurator.initialize(built);
-    if (!detailed) {
-      context
-          .getConfiguration()
-          .getLoggerConfig("org.apache.ratis")
-          .addFilter(new RatisLogFilter());
-    }
+    LoggerContext context = Configurator.initialize(configuration);
     AuditTrail.logAtEveryLevel();
     JulBridge.install(); // both copies of gRPC, ours and that of Ratis, use the JDK's logging
     return context;
-  }
-
-  private static AppenderComponentBuilder appender(
-      ConfigurationBuilder<BuiltConfiguration> builder,
-      String output,
-      long fileBytes,
-      long filesKept) {
-    if (CONSOLES.containsKey(output)) {
-      return builder.newAppender(output, "Console").addAttribute("target", CONSOLES.get(output));
-    }
-    if (fileBytes == 0) {
-      return builder.newAppender(output, "File").addAttribute("fileName", output);
-    }
-    var rollover = builder.newComponent("DefaultRolloverStrategy");
-    return builder
-        .newAppender(output, "RollingFile")
-        .addAttribute("fileName", output)
-        .addAttribute("filePattern", output + ".%i")
-        .addComponent(
-            builder.newComponent("SizeBasedTriggeringPolicy").addAttribute("size", fileBytes))
-        .addComponent(
-            filesKept == 0
-                ? rollover.addAttribute("fileIndex", "nomax")
-                : rollover.addAttribute("max", filesKept));
   }
 
   /** Waits briefly until all queued lines are written, and returns whether they are. */

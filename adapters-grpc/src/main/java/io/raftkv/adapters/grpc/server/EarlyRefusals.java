@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,8 +61,7 @@ final class EarlyRefusals {
 
   private final ServerSockets sockets;
   private final GrpcObserver observer;
-  private final String code;
-  private final Http2Headers response;
+  private final Supplier<StatusRuntimeException> overload;
 
   /** The method and the caller that calls have in common. */
   private record Kind(@Nullable CharSequence path, List<List<CharSequence>> credentials) {
@@ -77,14 +77,19 @@ final class EarlyRefusals {
   /**
    * Creates the refusals of one server.
    *
-   * @param error the API's error for an overload, whose text must need no percent-encoding
+   * @param overload returns the API's error for an overload, whose text must need no
+   *     percent-encoding. The first such error loads the descriptors of Protobuf
    */
-  EarlyRefusals(ServerSockets sockets, GrpcObserver observer, StatusRuntimeException error) {
+  EarlyRefusals(
+      ServerSockets sockets, GrpcObserver observer, Supplier<StatusRuntimeException> overload) {
     this.sockets = sockets;
     this.observer = observer;
+    this.overload = overload;
+  }
+
+  private static Http2Headers headersOf(StatusRuntimeException error) {
     Status status = error.getStatus();
-    code = status.getCode().name();
-    response =
+    Http2Headers response =
         new DefaultHttp2Headers()
             .status("200")
             .add("content-type", "application/grpc")
@@ -92,6 +97,7 @@ final class EarlyRefusals {
             .add("grpc-message", String.valueOf(status.getDescription()));
     Metadata trailers = Objects.requireNonNullElseGet(error.getTrailers(), Metadata::new);
     trailers.keys().forEach(name -> response.add(name, text(trailers, name)));
+    return response;
   }
 
   private static @Nullable String text(Metadata trailers, String name) {
@@ -145,6 +151,8 @@ final class EarlyRefusals {
     private final Attributes connection;
     private final Http2ConnectionHandler http2;
     private final ScheduledExecutorService loop;
+    private final String code;
+    private final Http2Headers response;
     private @Nullable Kind reading;
     private boolean hasRefused;
 
@@ -153,6 +161,9 @@ final class EarlyRefusals {
       this.connection = connection;
       this.http2 = http2;
       this.loop = loop;
+      StatusRuntimeException error = overload.get();
+      code = error.getStatus().getCode().name();
+      response = headersOf(error);
     }
 
     void install() {

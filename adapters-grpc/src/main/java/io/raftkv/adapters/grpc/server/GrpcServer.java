@@ -111,7 +111,8 @@ public final class GrpcServer {
     interceptors.addAll(api.interceptors());
     interceptors.add(new StandbyMetadata(useCases.standby()));
     EarlyRefusals early =
-        new EarlyRefusals(sockets, observer, api.errors().apply(Problems.of(Refusal.OVERLOADED)));
+        new EarlyRefusals(
+            sockets, observer, () -> api.errors().apply(Problems.of(Refusal.OVERLOADED)));
     interceptors.add(new MetricsInterceptor(observer, useCases.slow(), api.methods(), early));
 
     List<ServerServiceDefinition> services =

@@ -62,7 +62,7 @@ final class EarlyRefusalsTest {
   private final ServerSockets sockets = new ServerSockets("test", 10);
   private final EarlyRefusals early =
       new EarlyRefusals(
-          sockets, (method, code, _) -> observed.add(method + " " + code), overloaded);
+          sockets, (method, code, _) -> observed.add(method + " " + code), () -> overloaded);
   private final List<ManagedChannel> channels = new ArrayList<>();
   private final Server server;
 

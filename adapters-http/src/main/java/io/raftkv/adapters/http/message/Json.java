@@ -36,11 +36,15 @@ public final class Json {
                   .maxTokenCount(TOKENS_MAX)
                   .build())
           .build();
-  private static final ObjectReader READER =
-      JsonMapper.builder(FACTORY)
-          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-          .build()
-          .reader();
+
+  /** Loads Jackson's data binding at the first request with a body. Responses do not need it. */
+  private static final class Trees {
+    static final ObjectReader READER =
+        JsonMapper.builder(FACTORY.copy())
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .build()
+            .reader();
+  }
 
   private Json() {}
 
@@ -141,7 +145,7 @@ public final class Json {
     }
     JsonNode node;
     try {
-      node = READER.readTree(bytes);
+      node = Trees.READER.readTree(bytes);
     } catch (StreamConstraintsException _) {
       throw RequestException.badRequest(
           "invalid_json", "the body has too many values, or they are nested too deep");

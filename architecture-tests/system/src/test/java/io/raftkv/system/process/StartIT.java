@@ -52,8 +52,8 @@ final class StartIT {
     assertEquals("", server.out());
   }
 
-  @Test
-  void aServerLoadsNoPartThatItsSettingsLeaveOut() throws Exception {
+  /** Returns the JVM's lines about the classes of a server that starts and gets one request. */
+  private List<String> loadedClasses(String flag) throws Exception {
     Path loaded = folder.resolve("classes.txt");
     List<String> command =
         List.of(
@@ -62,7 +62,7 @@ final class StartIT {
             "-jar",
             ServerProcess.JAR.toString(),
             "--server.http-addr=127.0.0.1:0",
-            "--server.enable-grpc=false",
+            flag,
             "--storage.data-dir=" + folder.resolve("data"));
     try (ServerProcess server = ServerProcess.run(command, Map.of("AWS_CA_BUNDLE", ""))) {
       assertEquals(404, status(server.awaitReady().resolve("/keys/k")));
@@ -70,6 +70,19 @@ final class StartIT {
     }
     List<String> lines = Files.readAllLines(loaded);
     assertTrue(lines.stream().anyMatch(line -> line.contains(".WriteGate ")));
+    return lines;
+  }
+
+  @Test
+  void aServerLoadsCostlyLibrariesOnlyAtTheirFirstUse() throws Exception {
+    Pattern costly = Pattern.compile("\\.(ObjectMapper|DescriptorProtos|PluginVisitors) ");
+    List<String> lines = loadedClasses("--server.grpc-addr=127.0.0.1:0");
+    assertEquals(List.of(), lines.stream().filter(costly.asPredicate()).toList());
+  }
+
+  @Test
+  void aServerLoadsNoPartThatItsSettingsLeaveOut() throws Exception {
+    List<String> lines = loadedClasses("--server.enable-grpc=false");
     Pattern unused =
         Pattern.compile(
             " (io\\.grpc|software\\.amazon|org\\.apache\\.ratis|io\\.raftkv\\.(protocol|adapters\\.grpc\\.(etcd|v1)"

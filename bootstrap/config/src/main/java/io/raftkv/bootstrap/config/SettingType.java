@@ -2,7 +2,7 @@ package io.raftkv.bootstrap.config;
 
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.time.GoDuration;
-import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.InvalidPathException;
@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -31,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 record SettingType<T>(String name, Reader<T> reader, Function<T, String> writer) {
   static final String AUTO = "auto";
   private static final Pattern SIZE =
-      Pattern.compile("(?<number>\\+?[0-9]+(?:\\.[0-9]+)?) ?(?:(?<unit>[KMGT])(?<binary>I)?)?B?");
+      Pattern.compile(
+          "(?<whole>\\+?[0-9]+)(?:\\.(?<fraction>[0-9]+))? ?(?:(?<unit>[KMGT])(?<binary>I)?)?B?");
 
   static final SettingType<Boolean> BOOL =
       new SettingType<>("bool", SettingType::bool, value -> value.toString());
@@ -109,10 +111,10 @@ record SettingType<T>(String name, Reader<T> reader, Function<T, String> writer)
     return new SettingType<>(
         "bytes",
         text -> {
-          BigDecimal bytes = bytesOf(text);
+          BigInteger bytes = bytesOf(text);
           if (bytes == null
-              || bytes.compareTo(BigDecimal.valueOf(least)) < 0
-              || bytes.compareTo(BigDecimal.valueOf(most)) > 0) {
+              || bytes.compareTo(BigInteger.valueOf(least)) < 0
+              || bytes.compareTo(BigInteger.valueOf(most)) > 0) {
             throw new BadValueException(
                 "a whole number from " + least + " to " + most + ", or a size such as 4MB or 4MiB");
           }
@@ -121,18 +123,22 @@ record SettingType<T>(String name, Reader<T> reader, Function<T, String> writer)
         value -> value.toString());
   }
 
-  private static @Nullable BigDecimal bytesOf(String text) {
+  /** Drops a fraction of a byte. It avoids BigDecimal, whose first use takes 10 ms. */
+  private static @Nullable BigInteger bytesOf(String text) {
     Matcher size = SIZE.matcher(text.toUpperCase(Locale.ROOT));
     if (!size.matches()) {
       return null;
     }
-    BigDecimal number = new BigDecimal(size.group("number"));
+    String fraction = Objects.requireNonNullElse(size.group("fraction"), "");
+    BigInteger digits = new BigInteger(size.group("whole") + fraction);
     String unit = size.group("unit");
     if (unit == null) {
-      return number.scale() == 0 ? number : null;
+      return fraction.isEmpty() ? digits : null;
     }
-    BigDecimal step = BigDecimal.valueOf(size.group("binary") == null ? 1000 : 1024);
-    return number.multiply(step.pow(1 + "KMGT".indexOf(unit)));
+    BigInteger step = BigInteger.valueOf(size.group("binary") == null ? 1000 : 1024);
+    return digits
+        .multiply(step.pow(1 + "KMGT".indexOf(unit)))
+        .divide(BigInteger.TEN.pow(fraction.length()));
   }
 
   /** Returns a type that also takes {@code auto}, which it reads as an empty value. */
