@@ -33,8 +33,8 @@ final class SharedPuts {
   /** The size of a response in which all puts have failed, with room to spare. */
   private static final int RESPONSE_BYTES_MAX = 256 << 10;
 
-  /** The most by which sharing a call prolongs the timeout of a put. */
-  private static final long EXTRA_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  /** The part by which the timeouts in one call may differ. The call has the longest of them. */
+  private static final int TIMEOUT_PART = 200;
 
   /** The time for which puts go alone after a refusal, such as that of a server before 1.3.0. */
   private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -117,7 +117,8 @@ final class SharedPuts {
     Put first = together.get(0);
     return together.size() < WriteWindow.WEIGHT_MAX
         && put.attempt().endpoint().equals(first.attempt().endpoint())
-        && Math.abs(put.endsAt() - first.endsAt()) <= EXTRA_TIMEOUT_NANOS / 2;
+        && Math.abs(put.endsAt() - first.endsAt())
+            <= (first.endsAt() - System.nanoTime()) / TIMEOUT_PART;
   }
 
   private void send(List<Put> puts) {

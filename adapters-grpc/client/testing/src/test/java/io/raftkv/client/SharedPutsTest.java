@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.lang.reflect.Field;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -39,6 +40,9 @@ final class SharedPutsTest {
 
   /** The puts that go alone, since too few writes are under way. */
   private static final int ALONE = 7;
+
+  /** A time so long that the puts of a test have about the same, however slowly they begin. */
+  private static final Duration TIMEOUT = RaftKvClientBuilder.DEADLINE_MAX;
 
   private final RealServer server = new RealServer();
   private final List<AutoCloseable> opened = new ArrayList<>();
@@ -70,6 +74,8 @@ final class SharedPutsTest {
     RaftKvClient client =
         RaftKvClient.builder()
             .endpoints(endpoint)
+            .deadline(TIMEOUT)
+            .retry(RetryPolicy.DEFAULT.attemptTimeout(TIMEOUT))
             .executor(
                 task -> {
                   var _ = threadsRun.thenRunAsync(task, Thread::startVirtualThread);
@@ -229,6 +235,14 @@ final class SharedPutsTest {
     RaftKvClient client = connect();
     atOnce(_ -> client.async().put("k", "v".repeat(1_900))).forEach(CompletableFuture::join);
     assertEquals(Math.ceilDiv(PUTS - ALONE, 4), sharedCalls());
+  }
+
+  @Test
+  void putsWithOtherDeadlinesShareAnotherCall() throws IOException {
+    RaftKvClient client = connect();
+    AsyncKv sooner = client.async().withDeadline(TIMEOUT.dividedBy(2));
+    atOnce(i -> (i < 20 ? client.async() : sooner).put("k", "v")).forEach(CompletableFuture::join);
+    assertEquals(2, sharedCalls());
   }
 
   @Test
