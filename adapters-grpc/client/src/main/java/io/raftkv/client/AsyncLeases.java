@@ -71,7 +71,7 @@ public final class AsyncLeases {
 
   private <T> CompletableFuture<T> grant(Duration timeToLive, Function<LeaseState, T> result) {
     long millis = TimesToLive.millis(timeToLive);
-    long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+    long id = newId();
     return RetriedCall.start(
         core,
         CallSpec.repeatable(
@@ -85,6 +85,10 @@ public final class AsyncLeases {
                         ? result.apply(granted(id, millis))
                         : null),
         deadline);
+  }
+
+  static long newId() {
+    return ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
   }
 
   private static LeaseState granted(long id, long millis) {

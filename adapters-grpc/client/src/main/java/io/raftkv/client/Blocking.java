@@ -1,8 +1,11 @@
 package io.raftkv.client;
 
+import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** A helper of the blocking methods, which waits for the result of a call. */
@@ -40,15 +43,15 @@ final class Blocking {
 
   /**
    * Waits until the call has ended in any way, even in an interrupted thread, which must release
-   * its locks, too. A further interrupt ends the wait, but not the call.
+   * its locks, too. The timeout or a further interrupt ends the wait, but not the call.
    */
-  static void awaitEnd(CompletableFuture<?> call) {
+  static void awaitEnd(CompletableFuture<?> call, Duration timeout) {
     boolean isInterrupted = Thread.interrupted();
     try {
-      call.get();
+      call.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       isInterrupted = true;
-    } catch (ExecutionException failed) {
+    } catch (ExecutionException | TimeoutException unanswered) {
       return;
     } finally {
       if (isInterrupted) {

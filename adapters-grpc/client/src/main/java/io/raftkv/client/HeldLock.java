@@ -1,6 +1,7 @@
 package io.raftkv.client;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -15,17 +16,19 @@ import org.jspecify.annotations.Nullable;
 public final class HeldLock implements AutoCloseable {
   private final Lease lease;
   private final Contender contender;
+  private final ReentrantLock lock = new ReentrantLock(); // guards changes of the fields below
 
-  /**
-   * Releases the lock, and keeps the lease for a later one. Null if the lease must end with the
-   * lock.
-   */
-  private volatile @Nullable Runnable unlock;
+  /** Releases the lock, and keeps the lease for a later one. Null if the lease must end. */
+  private @Nullable Runnable unlock;
+
+  /** The lease that the application gets. */
+  private volatile Lease shown;
 
   HeldLock(Lease lease, Contender contender, @Nullable Runnable unlock) {
     this.lease = lease;
     this.contender = contender;
     this.unlock = unlock;
+    this.shown = lease;
   }
 
   /** Returns the fencing token. It is greater than the tokens of all earlier holders. */
@@ -40,8 +43,17 @@ public final class HeldLock implements AutoCloseable {
 
   /** Returns the lease of the lock. Other keys can be attached to it, and end with the lock. */
   public Lease lease() {
-    unlock = null;
-    return lease;
+    endLeaseAtRelease();
+    return shown;
+  }
+
+  void endLeaseAtRelease() {
+    lock.lock();
+    try {
+      unlock = null;
+    } finally {
+      lock.unlock();
+    }
   }
 
   /**
@@ -79,7 +91,16 @@ public final class HeldLock implements AutoCloseable {
   /** Releases the lock. It waits for the server as {@link Lease#close} does. */
   @Override
   public void close() {
-    Runnable keepingLease = unlock;
+    Runnable keepingLease;
+    lock.lock();
+    try {
+      keepingLease = unlock;
+      if (keepingLease != null) {
+        shown = lease.withUnusedId(); // the real id will be that of another lock
+      }
+    } finally {
+      lock.unlock();
+    }
     if (keepingLease == null) {
       lease.close();
     } else {

@@ -34,12 +34,14 @@ public final class LeaderElection {
    * @param value what others see while this client leads
    */
   public HeldLock campaign(String value) {
-    return lock.acquire(ByteSequence.utf8(value), Duration.ofNanos(Long.MAX_VALUE)).orElseThrow();
+    return tryCampaign(value, Duration.ofNanos(Long.MAX_VALUE)).orElseThrow();
   }
 
   /** Campaigns as {@link #campaign} does, but gives up after this time. */
   public Optional<HeldLock> tryCampaign(String value, Duration timeout) {
-    return lock.acquire(ByteSequence.utf8(value), timeout);
+    Optional<HeldLock> leadership = lock.acquire(ByteSequence.utf8(value), timeout);
+    leadership.ifPresent(HeldLock::endLeaseAtRelease); // others see it, and may attach keys
+    return leadership;
   }
 
   /**

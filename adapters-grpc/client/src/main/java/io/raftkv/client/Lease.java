@@ -25,7 +25,7 @@ public final class Lease implements AutoCloseable {
   private final ClientCore core;
   private final Duration deadline;
   private final long id;
-  private final CompletableFuture<RaftKvException> lost = new CompletableFuture<>();
+  private final CompletableFuture<RaftKvException> lost;
   private final ClientCore.Pending pending = this::clientClosed;
 
   private final ReentrantLock lock = new ReentrantLock(); // guards the fields below
@@ -37,6 +37,15 @@ public final class Lease implements AutoCloseable {
 
   /** Creates a lease, whose renewals {@link #start} begins. */
   Lease(ClientCore core, Duration deadline, LeaseTimes times) {
+    this(core, deadline, times, new CompletableFuture<>());
+  }
+
+  private Lease(
+      ClientCore core,
+      Duration deadline,
+      LeaseTimes times,
+      CompletableFuture<RaftKvException> lost) {
+    this.lost = lost;
     this.core = core;
     this.deadline = deadline;
     this.id = times.id();
@@ -253,7 +262,7 @@ public final class Lease implements AutoCloseable {
    */
   @Override
   public void close() {
-    Blocking.awaitEnd(closeAsync()); // without an answer, the lease ends by itself
+    Blocking.awaitEnd(closeAsync(), deadline); // without an answer, the lease ends by itself
   }
 
   /** Closes the lease without waiting. The future fails if no server answers. */
@@ -268,6 +277,12 @@ public final class Lease implements AutoCloseable {
     boolean alive = end();
     lost.cancel(false);
     return alive ? times() : null;
+  }
+
+  /** Returns a lease that has ended as this one does, and whose id no store knows. */
+  Lease withUnusedId() {
+    LeaseState none = new LeaseState(AsyncLeases.newId(), timeToLive(), Duration.ZERO);
+    return new Lease(core, deadline, LeaseTimes.of(none, System.nanoTime()), lost);
   }
 
   private void clientClosed() {

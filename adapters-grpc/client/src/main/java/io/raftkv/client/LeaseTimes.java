@@ -3,7 +3,7 @@ package io.raftkv.client;
 import java.time.Duration;
 
 /**
- * What a client knows of a lease's life. The moments are those of {@link System#nanoTime}.
+ * The times of a lease, as a client knows them. The moments are those of {@link System#nanoTime}.
  *
  * @param knownSince when the client first asked for the lease
  * @param endsAt until when the lease certainly exists, unless somebody revokes it

@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A lock that one client at a time can hold. Waiting clients get it in the order in which they
@@ -177,7 +176,9 @@ public final class Lock {
     }
   }
 
-  /** Removes the holder's key, and keeps the lease for a later lock. */
+  /**
+   * Removes the holder's key, and keeps the lease for a later lock. In doubt, revokes the lease.
+   */
   private void unlock(Lease lease, Contender holder) {
     LeaseTimes times = lease.detach();
     if (times == null) {
@@ -195,21 +196,16 @@ public final class Lock {
             CallSpec.repeatable(LockGrpc.getUnlockMethod(), request, UnlockResponse::getReleased),
             deadline);
     Blocking.awaitEnd(
-        call.handle((released, failure) -> unlocked(times, call.wasRepeated(), released, failure))
-            .thenCompose(revocation -> revocation));
-  }
-
-  /** Keeps or revokes the lease. Returns what the holder has yet to wait for. */
-  private CompletableFuture<?> unlocked(
-      LeaseTimes times, boolean wasRepeated, @Nullable Boolean released, @Nullable Throwable why) {
-    if (Boolean.TRUE.equals(released) && !wasRepeated) {
-      core.spareLeases().add(times);
-      return CompletableFuture.completedFuture(null);
-    }
-    CompletableFuture<?> revocation = new AsyncLeases(core, deadline).revoke(times.id());
-    boolean isDeadlineUsed =
-        why instanceof RaftKvException failure && TRANSIENT_CODES.contains(failure.code());
-    return isDeadlineUsed ? CompletableFuture.completedFuture(null) : revocation;
+        call.exceptionally(failure -> false)
+            .thenCompose(
+                released -> {
+                  if (!released || call.wasRepeated()) {
+                    return new AsyncLeases(core, deadline).revoke(times.id());
+                  }
+                  core.spareLeases().add(times);
+                  return CompletableFuture.completedFuture(Optional.empty());
+                }),
+        deadline);
   }
 
   /**

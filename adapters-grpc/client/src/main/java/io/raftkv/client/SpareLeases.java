@@ -7,7 +7,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -108,9 +107,6 @@ final class SpareLeases {
         all.stream()
             .map(spare -> leases.revoke(spare.times().id()))
             .toArray(CompletableFuture<?>[]::new);
-    // The application's executor, which completes these futures, may have ended already.
-    Blocking.awaitEnd(
-        CompletableFuture.allOf(revocations)
-            .orTimeout(CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS));
+    Blocking.awaitEnd(CompletableFuture.allOf(revocations), CLOSE_TIMEOUT);
   }
 }

@@ -32,7 +32,7 @@ final class LogConfiguration extends AbstractConfiguration {
       Map.of(
           "stdout", ConsoleAppender.Target.SYSTEM_OUT, "stderr", ConsoleAppender.Target.SYSTEM_ERR);
 
-  /** These log at info about themselves only. */
+  /** The libraries that log at info about themselves only. */
   private static final List<String> LIBRARIES =
       List.of("org.xnio", "org.jboss", "io.undertow", "org.apache.ratis", "software.amazon");
 

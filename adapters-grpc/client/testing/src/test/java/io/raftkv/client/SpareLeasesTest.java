@@ -89,11 +89,13 @@ final class SpareLeasesTest {
     try (HeldLock later = acquire("a")) {
       earlier.close();
       earlier.lease().close();
+      assertEquals(Optional.empty(), client.leases().revoke(earlier.lease().id()));
 
       assertEquals(earlier.key(), later.key());
       assertTrue(later.token() > earlier.token());
       assertTrue(earlier.lost().isCancelled());
       assertFalse(earlier.isHeld());
+      assertFalse(earlier.lease().isAlive());
       assertFalse(holds(earlier));
       assertTrue(later.isHeld());
       assertTrue(holds(later));
@@ -128,6 +130,12 @@ final class SpareLeasesTest {
       client.put(ByteSequence.utf8("k"), ByteSequence.EMPTY, held.lease().id());
     }
     assertEquals(Optional.empty(), client.get("k"));
+    assertEquals(List.of(), leases());
+  }
+
+  @Test
+  void aLeaderKeepsNoLease() {
+    client.election("a").timeToLive(HOUR).campaign("me").close();
     assertEquals(List.of(), leases());
   }
 
