@@ -22,13 +22,13 @@ public final class HeldLock implements AutoCloseable {
   private @Nullable Runnable unlock;
 
   /** The lease that the application gets. */
-  private volatile Lease shown;
+  private volatile Lease publicLease;
 
   HeldLock(Lease lease, Contender contender, @Nullable Runnable unlock) {
     this.lease = lease;
     this.contender = contender;
     this.unlock = unlock;
-    this.shown = lease;
+    this.publicLease = lease;
   }
 
   /** Returns the fencing token. It is greater than the tokens of all earlier holders. */
@@ -44,7 +44,7 @@ public final class HeldLock implements AutoCloseable {
   /** Returns the lease of the lock. Other keys can be attached to it, and end with the lock. */
   public Lease lease() {
     endLeaseAtRelease();
-    return shown;
+    return publicLease;
   }
 
   void endLeaseAtRelease() {
@@ -96,7 +96,7 @@ public final class HeldLock implements AutoCloseable {
     try {
       keepingLease = unlock;
       if (keepingLease != null) {
-        shown = lease.withUnusedId(); // the real id will be that of another lock
+        publicLease = lease.withUnusedId(); // the real id will be that of another lock
       }
     } finally {
       lock.unlock();

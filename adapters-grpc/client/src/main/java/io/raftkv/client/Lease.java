@@ -140,7 +140,25 @@ public final class Lease implements AutoCloseable {
       lose(expired(last));
     } else {
       long timeout = Math.min(left / LeaseTimes.RENEWALS_PER_LIFE, deadline.toNanos());
-      core.renewals().add(this, Math.min(left, Math.max(timeout, TIMEOUT_NANOS_LEAST)));
+      core.renewals()
+          .add(id, Math.min(left, Math.max(timeout, TIMEOUT_NANOS_LEAST)), new Renewal());
+    }
+  }
+
+  private final class Renewal implements LeaseRenewals.Listener {
+    @Override
+    public void renewed(long sentAt, LeaseState state) {
+      Lease.this.renewed(sentAt, state);
+    }
+
+    @Override
+    public void gone() {
+      Lease.this.gone();
+    }
+
+    @Override
+    public void failed(RaftKvException why) {
+      notRenewed(why);
     }
   }
 
@@ -157,7 +175,7 @@ public final class Lease implements AutoCloseable {
   }
 
   /** Continues after a successful renewal. */
-  void renewed(long sentAt, LeaseState state) {
+  private void renewed(long sentAt, LeaseState state) {
     boolean alive = isAlive();
     lock.lock();
     try {
@@ -172,7 +190,7 @@ public final class Lease implements AutoCloseable {
   }
 
   /** Tries again after a failed renewal. */
-  void notRenewed(RaftKvException why) {
+  private void notRenewed(RaftKvException why) {
     long left;
     lock.lock();
     try {
@@ -189,7 +207,7 @@ public final class Lease implements AutoCloseable {
   }
 
   /** Ends the lease, because a server says that it does not exist. */
-  void gone() {
+  private void gone() {
     lose(
         new RaftKvException(
             "lease_not_found",

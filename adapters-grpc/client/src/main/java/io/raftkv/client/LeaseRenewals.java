@@ -28,19 +28,29 @@ final class LeaseRenewals {
   private final ReentrantLock lock = new ReentrantLock(); // guards the list
   private List<Due> due = new ArrayList<>();
 
-  private record Due(Lease lease, long timeoutNanos) {}
+  /** Takes the result of a lease's renewal. Exactly one method is called, and must not block. */
+  interface Listener {
+    void renewed(long sentAt, LeaseState state);
+
+    /** Reports that the lease does not exist. */
+    default void gone() {}
+
+    default void failed(RaftKvException why) {}
+  }
+
+  private record Due(long id, long timeoutNanos, Listener listener) {}
 
   LeaseRenewals(ClientCore core) {
     this.core = core;
   }
 
-  /** Renews the lease, and reports the result to it. */
-  void add(Lease lease, long timeoutNanos) {
+  /** Renews the lease with this id. */
+  void add(long id, long timeoutNanos, Listener listener) {
     boolean first;
     lock.lock();
     try {
       first = due.isEmpty();
-      due.add(new Due(lease, timeoutNanos));
+      due.add(new Due(id, timeoutNanos, listener));
     } finally {
       lock.unlock();
     }
@@ -67,7 +77,7 @@ final class LeaseRenewals {
     KeepAliveRequest.Builder request = KeepAliveRequest.newBuilder();
     long timeout = Long.MAX_VALUE;
     for (Due each : leases) {
-      request.addIds(each.lease().id());
+      request.addIds(each.id());
       timeout = Math.min(timeout, each.timeoutNanos());
     }
     long sentAt = System.nanoTime();
@@ -88,14 +98,13 @@ final class LeaseRenewals {
       response.getRenewedList().forEach(status -> renewed.put(status.getId(), status));
     }
     for (Due each : leases) {
-      Lease lease = each.lease();
-      LeaseStatus status = renewed.get(lease.id());
+      LeaseStatus status = renewed.get(each.id());
       if (status != null) {
-        lease.renewed(sentAt, AsyncLeases.state(status));
+        each.listener().renewed(sentAt, AsyncLeases.state(status));
       } else if (response != null) {
-        lease.gone();
+        each.listener().gone();
       } else if (failure instanceof RaftKvException why) {
-        lease.notRenewed(why);
+        each.listener().failed(why);
       }
     }
   }

@@ -177,7 +177,8 @@ public final class Lock {
   }
 
   /**
-   * Removes the holder's key, and keeps the lease for a later lock. In doubt, revokes the lease.
+   * Removes the holder's key, and keeps the lease for a later lock. Revokes the lease if it has
+   * other keys, and in doubt.
    */
   private void unlock(Lease lease, Contender holder) {
     LeaseTimes times = lease.detach();
@@ -189,23 +190,28 @@ public final class Lock {
             .setName(name)
             .setLease(times.id())
             .setToken(holder.token())
+            .setCheckLease(true)
             .build();
     var call =
         RetriedCall.start(
             core,
-            CallSpec.repeatable(LockGrpc.getUnlockMethod(), request, UnlockResponse::getReleased),
+            CallSpec.repeatable(LockGrpc.getUnlockMethod(), request, Lock::leavesLeaseFree),
             deadline);
     Blocking.awaitEnd(
         call.exceptionally(failure -> false)
             .thenCompose(
-                released -> {
-                  if (!released || call.wasRepeated()) {
+                isFree -> {
+                  if (!isFree || call.wasRepeated()) {
                     return new AsyncLeases(core, deadline).revoke(times.id());
                   }
                   core.spareLeases().add(times);
                   return CompletableFuture.completedFuture(Optional.empty());
                 }),
         deadline);
+  }
+
+  private static boolean leavesLeaseFree(UnlockResponse response) {
+    return response.getReleased() && response.getLeaseHasNoKeys();
   }
 
   /**

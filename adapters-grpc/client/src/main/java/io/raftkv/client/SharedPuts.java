@@ -33,8 +33,8 @@ final class SharedPuts {
   /** The size of a response in which all puts have failed, with room to spare. */
   private static final int RESPONSE_BYTES_MAX = 256 << 10;
 
-  /** The part by which the timeouts in one call may differ. The call has the longest of them. */
-  private static final int TIMEOUT_PART = 200;
+  /** The timeouts in one call may differ by half a percent. The call has the longest of them. */
+  private static final int TIMEOUT_TOLERANCE_DIVISOR = 200;
 
   /** The time for which puts go alone after a refusal, such as that of a server before 1.3.0. */
   private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -118,7 +118,7 @@ final class SharedPuts {
     return together.size() < WriteWindow.WEIGHT_MAX
         && put.attempt().endpoint().equals(first.attempt().endpoint())
         && Math.abs(put.endsAt() - first.endsAt())
-            <= (first.endsAt() - System.nanoTime()) / TIMEOUT_PART;
+            <= (first.endsAt() - System.nanoTime()) / TIMEOUT_TOLERANCE_DIVISOR;
   }
 
   private void send(List<Put> puts) {

@@ -67,7 +67,7 @@ final class SpareLeases {
     } finally {
       lock.unlock();
     }
-    var unused = leases().revoke(times.id());
+    var unused = new AsyncLeases(core, core.settings().deadline()).revoke(times.id());
   }
 
   /** Renews the lease, unless a lock has taken it. If that fails, the lease ends by itself. */
@@ -80,15 +80,8 @@ final class SpareLeases {
     } finally {
       lock.unlock();
     }
-    long sentAt = System.nanoTime();
-    var unused =
-        leases()
-            .renew(times.id())
-            .thenAccept(found -> found.ifPresent(state -> add(times.renewed(state, sentAt))));
-  }
-
-  private AsyncLeases leases() {
-    return new AsyncLeases(core, core.settings().deadline());
+    long timeout = core.settings().deadline().toNanos();
+    core.renewals().add(times.id(), timeout, (sentAt, state) -> add(times.renewed(state, sentAt)));
   }
 
   /** Revokes all spare leases. Blocks for a second at most. */

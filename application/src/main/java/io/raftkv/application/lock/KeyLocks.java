@@ -60,7 +60,7 @@ public final class KeyLocks implements Locks {
    */
   @Override
   public CompletableFuture<LockReply<Boolean>> release(Key name, long lease, long token) {
-    Key key = LockQueueReader.key(name, lease);
+    Key key = Locks.key(name, lease);
     if (token != ANY_TOKEN) {
       return remove(key, lease, token);
     }

@@ -10,6 +10,7 @@ import io.raftkv.application.api.kv.OrderedTransaction.Operation;
 import io.raftkv.application.api.kv.OrderedTxnReply;
 import io.raftkv.application.api.kv.OrderedTxnReply.Result;
 import io.raftkv.application.api.lock.LockReply;
+import io.raftkv.application.api.lock.Locks;
 import io.raftkv.application.api.lock.Locks.Acquired;
 import io.raftkv.application.api.lock.Locks.Contender;
 import io.raftkv.application.api.lock.Locks.Queue;
@@ -70,7 +71,7 @@ final class LockAttempt extends LockQueueWaiter<Acquired> {
   }
 
   private Key key() {
-    return LockQueueReader.key(request.name(), lease);
+    return Locks.key(request.name(), lease);
   }
 
   @Override

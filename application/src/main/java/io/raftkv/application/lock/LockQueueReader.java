@@ -5,6 +5,7 @@ import io.raftkv.application.api.kv.PageQuery;
 import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.api.kv.ReadFailure;
+import io.raftkv.application.api.lock.Locks;
 import io.raftkv.application.api.lock.Locks.Contender;
 import io.raftkv.application.api.lock.Locks.Queue;
 import io.raftkv.application.port.Scheduler;
@@ -56,11 +57,6 @@ final class LockQueueReader {
     return joined(name.toByteArray(), "/");
   }
 
-  /** Returns the key of a contender. */
-  static Key key(Key name, long lease) {
-    return Key.wrap(joined(prefix(name), Long.toString(lease, 16)));
-  }
-
   /**
    * Returns the name for which a key contends, or null if it is an ordinary key. The key must be
    * attached to the lease that it names, because ordinary keys such as users/42 have the same form.
@@ -75,7 +71,7 @@ final class LockQueueReader {
       return null;
     }
     Key name = Key.wrap(Arrays.copyOf(entry.key().toByteArray(), length));
-    return key(name, lease).equals(entry.key()) ? name : null;
+    return Locks.key(name, lease).equals(entry.key()) ? name : null;
   }
 
   private static byte[] joined(byte[] start, String end) {

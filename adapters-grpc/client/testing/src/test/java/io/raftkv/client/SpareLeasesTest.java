@@ -134,6 +134,17 @@ final class SpareLeasesTest {
   }
 
   @Test
+  void keysThatAnotherClientHasAttachedEndWithTheLock() {
+    HeldLock held = acquire("a");
+    long lease = other.lock("a").contenders().getFirst().leaseId();
+    other.put(ByteSequence.utf8("a/k"), ByteSequence.EMPTY, lease);
+
+    held.close();
+    assertEquals(Optional.empty(), client.get("a/k"));
+    assertEquals(List.of(), leases());
+  }
+
+  @Test
   void aLeaderKeepsNoLease() {
     client.election("a").timeToLive(HOUR).campaign("me").close();
     assertEquals(List.of(), leases());
@@ -184,7 +195,7 @@ final class SpareLeasesTest {
     spares.add(LeaseTimes.of(state, System.nanoTime() - HOUR.toNanos() / 2));
 
     Polling.await(() -> spares.take(HOUR) != null, "the lease is renewed");
-    assertEquals(List.of("Renew"), methods);
+    assertEquals(List.of("KeepAlive"), methods);
   }
 
   @Test

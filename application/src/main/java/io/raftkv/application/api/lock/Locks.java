@@ -3,6 +3,8 @@ package io.raftkv.application.api.lock;
 import io.raftkv.application.api.kv.Leases;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +34,14 @@ public interface Locks {
   /** Works as {@link #KEY_SUFFIX_BYTES}, for a lease that may have a minus sign. */
   static int keySuffixBytes(long lease) {
     return lease < 0 ? KEY_SUFFIX_BYTES + 1 : KEY_SUFFIX_BYTES;
+  }
+
+  /** Returns the key of a contender. */
+  static Key key(Key name, long lease) {
+    byte[] suffix = ("/" + Long.toString(lease, 16)).getBytes(StandardCharsets.US_ASCII);
+    byte[] start = name.toByteArray();
+    return Key.wrap(
+        ByteBuffer.allocate(start.length + suffix.length).put(start).put(suffix).array());
   }
 
   /**
