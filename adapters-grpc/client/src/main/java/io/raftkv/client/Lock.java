@@ -116,6 +116,14 @@ public final class Lock {
         long left = Math.max(0, nanosOf(timeout) - (System.nanoTime() - began));
         var request = request(lease, value, left);
         LockResponse won = await(request, lease, left).orElse(null);
+        if (won != null && !lease.isAlive()) {
+          throw new RaftKvException(
+              "lease_not_found",
+              Outcome.NOT_DONE,
+              "the lease has ended while the client waited for the lock",
+              RaftKvException.Facts.NONE,
+              null);
+        }
         if (won != null) {
           Contender holder = Contender.of(won.getHolder());
           held = true;
