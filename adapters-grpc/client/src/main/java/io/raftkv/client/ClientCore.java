@@ -2,6 +2,7 @@ package io.raftkv.client;
 
 import io.grpc.Metadata;
 import io.raftkv.protocol.v1.RequestId;
+import java.time.Duration;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -15,11 +16,15 @@ import org.jspecify.annotations.Nullable;
 final class ClientCore {
   private static final int WAITING_WRITES_MAX = 10_000;
   private static final long CLOSE_SECONDS_MAX = 5;
+  private static final Duration RECOVERY_PERIOD = Duration.ofSeconds(2);
 
   /** A call or a watch that ends when the client is closed. */
   interface Pending {
     /** Ends the call or watch. Runs on any thread, and does not throw. */
     void clientClosed();
+
+    /** Ends the call if it is long past its deadline. Runs on the timer, and does not block. */
+    default void endIfOverdue(long nowNanos) {}
   }
 
   private final ClientSettings settings;
@@ -48,6 +53,21 @@ final class ClientCore {
     } catch (IllegalArgumentException refused) {
       threads.end();
       throw refused;
+    }
+    var unused = threads.every(RECOVERY_PERIOD, () -> recover(System.nanoTime()));
+  }
+
+  /**
+   * Makes up for tasks that an {@link OutOfMemoryError} has ended. Otherwise their callers would
+   * wait for ever, and one lost write would keep all later ones out of the window.
+   */
+  void recover(long nowNanos) {
+    try {
+      pending.forEach(call -> call.endIfOverdue(nowNanos));
+      renewals.send();
+      sharedPuts.sendWaiting();
+    } catch (OutOfMemoryError stillFull) {
+      return; // an error would end the repetition
     }
   }
 

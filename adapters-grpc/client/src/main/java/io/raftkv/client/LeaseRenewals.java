@@ -59,7 +59,8 @@ final class LeaseRenewals {
     }
   }
 
-  private void send() {
+  /** Sends the renewals that are due, if there are any. */
+  void send() {
     List<Due> all;
     lock.lock();
     try {

@@ -8,6 +8,7 @@ import io.raftkv.protocol.v1.PutResponse;
 import io.raftkv.protocol.v1.RequestId;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -27,6 +28,9 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
     extends CompletableFuture<T> implements ClientCore.Pending {
   /** The time for which both sites may refuse writes in a planned promotion. */
   private static final Duration PROMOTION = Duration.ofSeconds(2);
+
+  /** The time after its deadline by which a call has ended, unless one of its tasks was lost. */
+  private static final Duration OVERDUE = Duration.ofSeconds(5);
 
   private final ClientCore core;
   private final ChangeHeaders change;
@@ -270,6 +274,7 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
     if (end()) {
       observation.ended(null);
       complete(value);
+      core.unregister(this);
     }
   }
 
@@ -375,7 +380,6 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
     if (scheduled != null) {
       scheduled.cancel(false);
     }
-    core.unregister(this);
     if (slot != null) {
       slot.leave();
     }
@@ -397,6 +401,7 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
     boolean cancelled = super.cancel(mayInterruptIfRunning);
     if (cancelled && end()) {
       observation.cancelled();
+      core.unregister(this);
     }
     return cancelled;
   }
@@ -433,6 +438,28 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
     }
     observation.ended(exception);
     completeExceptionally(exception);
+    core.unregister(this);
+  }
+
+  @Override
+  public void endIfOverdue(long nowNanos) {
+    if (nowNanos - endsAt > OVERDUE.toNanos()) {
+      core.threads().execute(this::endOverdue);
+    }
+  }
+
+  /** Repeats each step of the end, since an error may have cut an earlier end short. */
+  private void endOverdue() {
+    String why = "the call was lost in the client, probably when the heap was full";
+    abandon(RaftKvException.DEADLINE_EXCEEDED, why);
+    if (slot != null) {
+      slot.leave();
+    }
+    Exceptions.Report unknown = new Exceptions.Report(0, List.of(), null);
+    completeExceptionally(
+        Exceptions.exception(
+            RaftKvException.DEADLINE_EXCEEDED, why, spec.kind(), true, unknown, null));
+    core.unregister(this);
   }
 
   private static String text(Duration time) {

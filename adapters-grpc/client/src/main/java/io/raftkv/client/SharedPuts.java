@@ -87,7 +87,8 @@ final class SharedPuts {
     }
   }
 
-  private void sendWaiting() {
+  /** Sends the puts that wait, if there are any. */
+  void sendWaiting() {
     List<Put> all;
     lock.lock();
     try {
