@@ -6,7 +6,7 @@ module io.raftkv.adapters.grpc {
   requires transitive com.google.protobuf;
   requires transitive io.grpc;
   requires transitive io.grpc.netty.shaded;
-  requires io.raftkv.protocol;
+  requires transitive io.raftkv.protocol;
   requires io.grpc.services;
   requires org.apache.logging.log4j;
   requires proto.google.common.protos;

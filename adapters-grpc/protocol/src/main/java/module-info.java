@@ -1,4 +1,4 @@
-/** The generated messages and stubs of RaftKV's gRPC API, and nothing else. */
+/** The generated messages and stubs of RaftKV's gRPC API, and its transport within a process. */
 @org.jspecify.annotations.NullMarked
 module io.raftkv.protocol {
   requires static transitive org.jspecify;
@@ -11,5 +11,6 @@ module io.raftkv.protocol {
   requires com.google.common.util.concurrent.internal;
 
   exports io.raftkv.protocol.kvstore;
+  exports io.raftkv.protocol.local;
   exports io.raftkv.protocol.v1;
 }

@@ -1,12 +1,14 @@
 package io.raftkv.client;
 
 import io.grpc.ChannelCredentials;
+import io.grpc.ClientInterceptor;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.inprocess.InProcessChannelBuilder;
+import io.raftkv.protocol.local.LocalTransport;
 import io.raftkv.trust.CaTrust;
 import io.raftkv.trust.PemText;
 import io.raftkv.trust.TlsException;
@@ -41,7 +43,17 @@ final class Channels {
    *
    * @throws IllegalArgumentException if a file of the TLS settings is missing or invalid
    */
-  static List<Endpoint> open(ClientSettings settings, Executor executor) {
+  static List<Endpoint> open(ClientSettings settings, ClientThreads threads) {
+    Executor executor = threads.callbacks();
+    LocalTransport local = settings.local();
+    if (local != null) {
+      List<ClientInterceptor> interceptors =
+          settings.interceptors().isEmpty()
+              ? List.of()
+              : List.of(new Interceptors(settings.interceptors(), executor));
+      var channel = new LocalChannel(local, interceptors, threads, settings.maxMessageBytes());
+      return List.of(new Endpoint(LocalChannel.NAME, 0, channel));
+    }
     ChannelCredentials credentials = credentials(settings.tls());
     List<Endpoint> endpoints = new ArrayList<>();
     for (String name : settings.endpoints()) {

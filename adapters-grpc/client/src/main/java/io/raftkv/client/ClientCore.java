@@ -49,7 +49,7 @@ final class ClientCore {
     this.login = given == null ? null : new LoginSession(this, given);
     this.clientId = settings.name() + "-" + UUID.randomUUID().toString().replace("-", "");
     try {
-      this.endpoints = new Endpoints(Channels.open(settings, threads.callbacks()));
+      this.endpoints = new Endpoints(Channels.open(settings, threads));
     } catch (IllegalArgumentException refused) {
       threads.end();
       throw refused;

@@ -1,6 +1,7 @@
 package io.raftkv.client;
 
 import io.grpc.ClientInterceptor;
+import io.raftkv.protocol.local.LocalTransport;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -9,10 +10,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The settings of a client, after validation.
  *
+ * @param local the transport to the only endpoint; null unless that is in this process
  * @param executor the executor for code of the application; null for the client's own threads
  */
 record ClientSettings(
     List<String> endpoints,
+    @Nullable LocalTransport local,
     CredentialSource credentials,
     @Nullable TlsOptions tls,
     Duration deadline,

@@ -1,6 +1,7 @@
 package io.raftkv.client;
 
 import io.grpc.ClientInterceptor;
+import io.raftkv.protocol.local.LocalTransport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,7 @@ public final class RaftKvClientBuilder {
   private final List<String> endpoints = new ArrayList<>();
   private final List<CredentialSource> credentials = new ArrayList<>();
   private final List<ClientInterceptor> interceptors = new ArrayList<>();
+  private @Nullable LocalTransport local;
   private @Nullable ClientObserver observer;
   private @Nullable TlsOptions tls;
   private Duration deadline = Duration.ofSeconds(10);
@@ -57,6 +59,16 @@ public final class RaftKvClientBuilder {
   /** Adds servers to ask, as {@link #endpoints(String...)} does. */
   public RaftKvClientBuilder endpoints(List<String> hostsAndPorts) {
     endpoints.addAll(hostsAndPorts);
+    return this;
+  }
+
+  /**
+   * Sends all calls to a node in this process. The endpoints, TLS and the routing then have no
+   * effect. Programs get such a builder from their {@code RaftKvMember}.
+   */
+  @SuppressWarnings("exports") // only raftkv-member calls it
+  public RaftKvClientBuilder local(LocalTransport transport) {
+    local = transport;
     return this;
   }
 
@@ -199,7 +211,7 @@ public final class RaftKvClientBuilder {
    * @throws IllegalArgumentException if a setting is invalid; the message begins with its name
    */
   public RaftKvClient build() {
-    if (endpoints.isEmpty()) {
+    if (endpoints.isEmpty() && local == null) {
       throw new IllegalArgumentException(
           "endpoints: there is none; give one or more host:port, such as 127.0.0.1:9090");
     }
@@ -230,7 +242,8 @@ public final class RaftKvClientBuilder {
         "it is 1 to " + NAME_CHARS_MAX + " letters, digits, or any of . _ : - and not: " + name);
     return new RaftKvClient(
         new ClientSettings(
-            endpoints.stream().distinct().toList(),
+            local == null ? endpoints.stream().distinct().toList() : List.of(LocalChannel.NAME),
+            local,
             credentials.isEmpty() ? CredentialSource.NONE : credentials.get(0),
             tls,
             deadline,
@@ -238,8 +251,8 @@ public final class RaftKvClientBuilder {
             maxMessageBytes,
             keepAlive,
             name,
-            directRouting,
-            preferNearest,
+            directRouting && local == null,
+            preferNearest && local == null,
             executor,
             List.copyOf(interceptors),
             observer));

@@ -6,25 +6,13 @@ import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
-import io.raftkv.adapters.grpc.call.AuthInterceptor;
 import io.raftkv.adapters.grpc.call.LongLivedStreams;
-import io.raftkv.adapters.grpc.call.MethodRules;
-import io.raftkv.adapters.grpc.call.UnaryResponder;
 import io.raftkv.adapters.grpc.legacy.LegacyKvService;
 import io.raftkv.adapters.grpc.server.GrpcObserver;
 import io.raftkv.adapters.grpc.server.GrpcOptions;
 import io.raftkv.adapters.grpc.server.GrpcServer;
 import io.raftkv.adapters.grpc.server.GrpcTlsDetection;
-import io.raftkv.adapters.grpc.server.MetricsInterceptor;
 import io.raftkv.adapters.grpc.server.ReloadingSslContext;
-import io.raftkv.adapters.grpc.v1.AccessService;
-import io.raftkv.adapters.grpc.v1.ClusterService;
-import io.raftkv.adapters.grpc.v1.ElectionService;
-import io.raftkv.adapters.grpc.v1.KvService;
-import io.raftkv.adapters.grpc.v1.LeaseService;
-import io.raftkv.adapters.grpc.v1.LockMessages;
-import io.raftkv.adapters.grpc.v1.LockService;
-import io.raftkv.adapters.grpc.v1.PutEach;
 import io.raftkv.adapters.grpc.v1.RoutingTable;
 import io.raftkv.application.admission.ConnectionLimit;
 import io.raftkv.application.admission.ServerTls;
@@ -47,9 +35,6 @@ import java.util.concurrent.TimeUnit;
  * thread at a time.
  */
 public final class GrpcEndpoint {
-  /** The size that a request may have beyond its values, for keys, lengths and tags. */
-  private static final int FRAME_BYTES = 64 << 10;
-
   private static final Duration HANDSHAKE = Duration.ofSeconds(10);
 
   /** Health names that show whether the node is ready. The empty name is the whole server. */
@@ -95,51 +80,24 @@ public final class GrpcEndpoint {
       GrpcOptions options, UseCases useCases, GrpcObserver observer, Executor scans)
       throws IOException {
     HealthStatusManager health = new HealthStatusManager();
-    LongLivedStreams streams = new LongLivedStreams();
-    RoutingTable routes = new RoutingTable(useCases.cluster(), useCases.shards());
-    AuthInterceptor auth = new AuthInterceptor(useCases.admissionControl());
-    PutEach putEach =
-        new PutEach(
-            List.of(auth, new MetricsInterceptor(observer, useCases.slow(), MethodRules.TABLE)));
-    GrpcServer.Api api =
-        new GrpcServer.Api(
-            "raftkv-grpc",
-            MethodRules.TABLE,
-            options.maxRequestBytes() + FRAME_BYTES,
-            UnaryResponder::error,
-            services(
-                options,
-                useCases,
-                scans,
-                new KvService(useCases, options, routes, putEach),
-                health),
-            List.of(putEach, routes, streams, auth));
+    RaftKvApi own = new RaftKvApi(options, useCases, observer, scans);
+    GrpcServer.Api api = own.describe("raftkv-grpc", furtherServices(options, useCases, health));
     GrpcServer.Port port =
         new GrpcServer.Port(
             options.host(), options.port(), "", false, (builder, _) -> configure(builder, options));
     GrpcServer server =
         new GrpcServer(api, List.of(port), options.maxConnections(), useCases, observer);
-    GrpcEndpoint endpoint = new GrpcEndpoint(server, useCases, health, streams, routes);
+    GrpcEndpoint endpoint = new GrpcEndpoint(server, useCases, health, own.streams(), own.routes());
     endpoint.tick();
     server.start();
     return endpoint;
   }
 
   @SuppressWarnings("deprecation") // some tools still use the older reflection
-  private static List<BindableService> services(
-      GrpcOptions options,
-      UseCases useCases,
-      Executor scans,
-      KvService keys,
-      HealthStatusManager health) {
+  private static List<BindableService> furtherServices(
+      GrpcOptions options, UseCases useCases, HealthStatusManager health) {
     return List.of(
         new LegacyKvService(useCases, options),
-        keys,
-        new LeaseService(),
-        new LockService(new LockMessages(options.maxKeyBytes(), options.maxRequestBytes())),
-        new ElectionService(new LockMessages(options.maxKeyBytes(), options.maxRequestBytes())),
-        new ClusterService(useCases),
-        new AccessService(useCases, scans, options.maxKeyBytes()),
         health.getHealthService(),
         ProtoReflectionServiceV1.newInstance(),
         io.grpc.protobuf.services.ProtoReflectionService.newInstance());

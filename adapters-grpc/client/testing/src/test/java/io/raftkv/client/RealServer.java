@@ -1,6 +1,7 @@
 package io.raftkv.client;
 
 import io.raftkv.adapters.grpc.GrpcEndpoint;
+import io.raftkv.adapters.grpc.LocalEndpoint;
 import io.raftkv.adapters.grpc.server.GrpcOptions;
 import io.raftkv.application.admission.AdmissionControl;
 import io.raftkv.application.admission.ClusterLoad;
@@ -78,32 +79,41 @@ final class RealServer implements AutoCloseable {
 
   /** Opens another endpoint of the same store, at the given address of this machine. */
   GrpcEndpoint open(String host, int port, @Nullable ServerTls tls) throws IOException {
-    AccessUseCases access = live.access(locked);
     return GrpcEndpoint.start(
         new GrpcOptions(host, port, 1 << 20, 4096, 1_000, tls),
-        new UseCases(
-            new AdmissionControl(access.access(), RateLimiter.NONE, RealTime.SCHEDULER),
-            access.sessions(),
-            access.accounts(),
-            access.roles(),
-            new LogSnapshots(log, ReadBarrier.ALONE),
-            StoredValues.NONE,
-            Backups.NONE,
-            _ -> new CompletableFuture<>(),
-            new Node(),
-            cluster,
-            shards,
-            new Deadlines(clock),
-            SlowRequests.NONE,
-            ClusterLoad.none(),
-            new ResponseBudget(
-                new ResponseLimits(64 << 20, 32 << 20, 64 << 20, 64 << 20, 500_000),
-                RealTime.SCHEDULER),
-            new ByteBudget(64 << 20, RealTime.SCHEDULER),
-            NoStandby.ROLE,
-            NoStandby.FEED),
+        useCases(),
         (method, _, _) -> calls.add(port + " " + method),
         Runnable::run);
+  }
+
+  /** Opens an endpoint for calls within the process. */
+  LocalEndpoint openLocal() {
+    return new LocalEndpoint(1 << 20, 4096, useCases(), (_, _, _) -> {}, Runnable::run);
+  }
+
+  private UseCases useCases() {
+    AccessUseCases access = live.access(locked);
+    return new UseCases(
+        new AdmissionControl(access.access(), RateLimiter.NONE, RealTime.SCHEDULER),
+        access.sessions(),
+        access.accounts(),
+        access.roles(),
+        new LogSnapshots(log, ReadBarrier.ALONE),
+        StoredValues.NONE,
+        Backups.NONE,
+        _ -> new CompletableFuture<>(),
+        new Node(),
+        cluster,
+        shards,
+        new Deadlines(clock),
+        SlowRequests.NONE,
+        ClusterLoad.none(),
+        new ResponseBudget(
+            new ResponseLimits(64 << 20, 32 << 20, 64 << 20, 64 << 20, 500_000),
+            RealTime.SCHEDULER),
+        new ByteBudget(64 << 20, RealTime.SCHEDULER),
+        NoStandby.ROLE,
+        NoStandby.FEED);
   }
 
   /** Opens another endpoint, on a free port that can be used again after a stop. */

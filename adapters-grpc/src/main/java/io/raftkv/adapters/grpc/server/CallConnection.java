@@ -1,5 +1,6 @@
 package io.raftkv.adapters.grpc.server;
 
+import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.Grpc;
 import io.grpc.ServerCall;
@@ -11,6 +12,13 @@ import org.jspecify.annotations.Nullable;
 /** The connection of a gRPC call, as admission sees it. */
 record CallConnection(ServerCall<?, ?> call, @Nullable Deadline deadline)
     implements ClientRequest.Connection {
+  /** Returns the connection of the call that the current thread starts. */
+  static CallConnection of(ServerCall<?, ?> call) {
+    LocalServerCall<?, ?> local = call.getAttributes().get(LocalServerCall.ITSELF);
+    return new CallConnection(
+        call, local == null ? Context.current().getDeadline() : local.deadline());
+  }
+
   /**
    * Returns a negative number for a Unix socket, whose connections differ only in their objects.
    */

@@ -17,6 +17,7 @@ import io.raftkv.application.budget.ResponseBudget;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.application.problem.Problems;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
@@ -33,20 +34,21 @@ public final class CallMemory implements ServerInterceptor {
       Pattern.compile("(Get|List).*|.*(Get|List)|Leader|LeaseLeases|LeaseTimeToLive");
 
   private final ResponseBudget budget;
-  private final ServerSockets sockets;
+  private final Consumer<Attributes> disconnect;
   private final Function<Problem, StatusRuntimeException> errors;
 
   /**
    * Creates the interceptor of one server.
    *
+   * @param disconnect ends the connection of a call, and drops what was not sent
    * @param errors translates the problem of a refused call
    */
   CallMemory(
       ResponseBudget budget,
-      ServerSockets sockets,
+      Consumer<Attributes> disconnect,
       Function<Problem, StatusRuntimeException> errors) {
     this.budget = budget;
-    this.sockets = sockets;
+    this.disconnect = disconnect;
     this.errors = errors;
   }
 
@@ -55,7 +57,7 @@ public final class CallMemory implements ServerInterceptor {
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     Attributes connection = call.getAttributes();
     CountedCall<Q, R> counted =
-        new CountedCall<>(call, budget.open(() -> sockets.disconnect(connection)));
+        new CountedCall<>(call, budget.open(() -> disconnect.accept(connection)));
     Context context = Context.current().withValue(RESERVATION, counted.reservation);
     return new SimpleForwardingServerCallListener<>(
         Contexts.interceptCall(context, counted, headers, next)) {

@@ -71,7 +71,9 @@ public record CallOrigin(
                 instanceof InetSocketAddress address
             ? address.getAddress()
             : null;
-    boolean isUnix = ServerSockets.isUnix(call.getAttributes().get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR));
+    boolean isUnix =
+        client == null
+            && ServerSockets.isUnix(call.getAttributes().get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR));
     return new CallOrigin(
         isUnix ? InetAddress.getLoopbackAddress() : client,
         call.getAuthority(),

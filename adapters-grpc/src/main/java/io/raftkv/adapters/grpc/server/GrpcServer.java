@@ -106,7 +106,7 @@ public final class GrpcServer {
             api.methods()::isLongLived,
             api.errors());
     List<ServerInterceptor> interceptors = new ArrayList<>(); // the last is called first
-    interceptors.add(new CallMemory(useCases.responseBudget(), sockets, api.errors()));
+    interceptors.add(new CallMemory(useCases.responseBudget(), sockets::disconnect, api.errors()));
     interceptors.add(requests);
     interceptors.addAll(api.interceptors());
     interceptors.add(new StandbyMetadata(useCases.standby()));

@@ -157,7 +157,7 @@ public final class MetricsInterceptor implements ServerInterceptor {
       this.trace = trace;
       request =
           new ClientRequest(
-              new CallConnection(call, Context.current().getDeadline()),
+              CallConnection.of(call),
               methods.isVital(call.getMethodDescriptor().getFullMethodName()));
     }
 
