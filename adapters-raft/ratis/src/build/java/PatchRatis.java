@@ -116,6 +116,8 @@ final class PatchRatis {
   }
 
   private void patchThreads() {
+    redirect("util/TimeoutTimer", "schedule", "TimeoutTimer.getTimer", IMPL + "Timeouts");
+    redirect("util/TimeoutTimer", "schedule", "Timer.schedule", IMPL + "Timeouts");
     String timer = IMPL + "FollowerState";
     redirect(
         IMPL + "RoleInfo", "startFollowerState", "FollowerState.start", IMPL + "ElectionTimer");

@@ -2,10 +2,12 @@ package io.raftkv.application.batching;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Knows the event loop on which a request has come. Work that is given to the loop runs after the
@@ -14,7 +16,9 @@ import java.util.function.IntConsumer;
  */
 public final class EventLoops {
   private static final Executor NONE = Runnable::run;
-  private static final ThreadLocal<Executor> CURRENT = ThreadLocal.withInitial(() -> NONE);
+
+  /** Has no initial value, which would keep this class loaded by the threads of another program. */
+  private static final ThreadLocal<@Nullable Executor> CURRENT = new ThreadLocal<>();
 
   private EventLoops() {}
 
@@ -31,7 +35,7 @@ public final class EventLoops {
    * once.
    */
   public static Executor current() {
-    return CURRENT.get();
+    return Objects.requireNonNullElse(CURRENT.get(), NONE);
   }
 
   /** Runs the task on the loop, or at once if the loop has stopped. */

@@ -24,7 +24,8 @@ public final class SystemScheduler implements Scheduler {
   /** The number of reads that the disk gets at once. */
   private static final int DISK_THREADS = 8;
 
-  private static final long IDLE_SECONDS = 30;
+  /** Short, because the closing of a member inside a program waits for these threads. */
+  private static final long IDLE_SECONDS = 1;
 
   private final Executor disk = threadsOnDemand("raftkv-value-reader", DISK_THREADS);
 

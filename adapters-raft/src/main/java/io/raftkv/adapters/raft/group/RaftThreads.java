@@ -32,8 +32,14 @@ public final class RaftThreads implements AutoCloseable {
   private final ScheduledExecutorService disk;
   private final ExecutorService spare;
   private final boolean ownsThreads;
+
+  /** Virtual threads have a group of their own, and would not report errors to the node's group. */
   private final ExecutorService workers =
-      Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("raftkv-raft-work-", 0).factory());
+      Executors.newThreadPerTaskExecutor(
+          Thread.ofVirtual()
+              .name("raftkv-raft-work-", 0)
+              .uncaughtExceptionHandler(Thread.currentThread().getUncaughtExceptionHandler())
+              .factory());
 
   public RaftThreads() {
     this(thread("raftkv-raft-timer"), thread("raftkv-raft-disk"), spareThreads(), true);

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.apache.ratis.util.AwaitToRun;
 import org.apache.ratis.util.JvmPauseMonitor;
 import org.apache.ratis.util.TimeDuration;
+import org.apache.ratis.util.TimeoutExecutor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -31,6 +32,14 @@ final class IdleThreadsTest {
       eviction.signal();
       assertFalse(runs.take().isVirtual());
     }
+  }
+
+  @Test
+  void aTimeoutKeepsNoThread() throws InterruptedException {
+    BlockingQueue<Thread> runs = new LinkedBlockingQueue<>();
+    TimeoutExecutor.getInstance()
+        .onTimeout(TimeDuration.ZERO, () -> runs.add(Thread.currentThread()), _ -> {});
+    assertEquals("raftkv-roles", runs.take().getName()); // that pool keeps no idle thread
   }
 
   @Test
