@@ -14,6 +14,7 @@ import io.raftkv.adapters.raft.membership.MembershipChanger;
 import io.raftkv.adapters.raft.message.PeerMessage;
 import io.raftkv.adapters.raft.message.PeerStatus;
 import io.raftkv.adapters.raft.network.PeerDebugTransport;
+import io.raftkv.adapters.raft.network.PeerJoinTransport;
 import io.raftkv.adapters.raft.network.PeerShardTransport;
 import io.raftkv.adapters.raft.peer.SnapshotTransfers;
 import io.raftkv.adapters.raft.read.LeaderConfirmation;
@@ -46,6 +47,7 @@ final class PeerRequestHandler implements PeerHandler {
   private final LeaseRenewalForwarder leases;
   private final ValueExchange values;
   private final PeerDebugTransport debug;
+  private final PeerJoinTransport joins;
   private final StatusGossip gossip;
   private final MembershipChanger membership;
   private final JoinHandler joinHandler;
@@ -64,6 +66,7 @@ final class PeerRequestHandler implements PeerHandler {
       LeaseRenewalForwarder leases,
       ValueExchange values,
       PeerDebugTransport debug,
+      PeerJoinTransport joins,
       StatusGossip gossip,
       MembershipChanger membership,
       JoinHandler joinHandler,
@@ -81,6 +84,7 @@ final class PeerRequestHandler implements PeerHandler {
     this.leases = leases;
     this.values = values;
     this.debug = debug;
+    this.joins = joins;
     this.gossip = gossip;
     this.membership = membership;
     this.joinHandler = joinHandler;
@@ -110,6 +114,8 @@ final class PeerRequestHandler implements PeerHandler {
       case PeerMessage.Swap status -> completed(swap.answer(status));
       case PeerMessage.Prepare join ->
           inBackground(() -> new PeerMessage.Prepared(joinHandler.prepare(join, caller)));
+      case PeerMessage.Join(var newcomer, String token) ->
+          joins.handle(newcomer, token).thenApply(PeerMessage.Changed::new);
       case PeerMessage.ShardCall _ when caller.isForeign() ->
           completed(PeerShardTransport.noReplica());
       default ->

@@ -212,6 +212,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
         leases,
         values,
         network.debugTransport(),
+        network.joinTransport(),
         gossip,
         membership,
         new JoinHandler(context, supervisor),

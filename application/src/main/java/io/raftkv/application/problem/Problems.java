@@ -38,8 +38,8 @@ public final class Problems {
               Kind.NO_ROOM,
               "store_full",
               "the store is full; delete what nobody needs, or raise the heap,"
-                  + " storage.quota_bytes or storage.disk_quota_bytes; the alarm in kvcli cluster"
-                  + " status says which");
+                  + " performance.memory_budget, storage.quota_bytes or storage.disk_quota_bytes;"
+                  + " the alarm in the log and in kvcli cluster status says which");
       case OVER_QUOTA ->
           new Problem(
               Kind.NO_ROOM,

@@ -2,9 +2,15 @@ package io.raftkv.bootstrap.join;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftkv.adapters.raft.network.PeerJoinTransport;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.admin.Cluster.ChangeReply;
+import io.raftkv.application.api.admin.Cluster.JoinRequest;
 import io.raftkv.application.port.log.Replication;
+import io.raftkv.application.problem.Problems;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.MemberSettings;
+import io.raftkv.bootstrap.config.PeerUrl;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.http.NodeRequest;
 import io.raftkv.bootstrap.join.JoinTargets.Target;
@@ -16,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 import org.apache.logging.log4j.LogManager;
@@ -37,6 +44,8 @@ public final class JoinClient {
   private final BooleanSupplier waiting;
   private final Optional<NodeTls> tls;
   private final JoinTargets targets;
+  private final Supplier<PeerJoinTransport> peers;
+  private final JoinRequest self;
   private final ObjectNode body = JsonNodeFactory.instance.objectNode();
   private final String token;
   private final Map<URI, String> lastFailures = new ConcurrentHashMap<>();
@@ -52,25 +61,36 @@ public final class JoinClient {
       BooleanSupplier waiting,
       Configuration configuration,
       Optional<NodeTls> tls,
-      JoinTargets targets) {
+      JoinTargets targets,
+      Supplier<PeerJoinTransport> peers) {
+    this.peers = peers;
     this.waiting = waiting;
     this.tls = tls;
     this.targets = targets;
-    body.put("node_id", configuration.value(Settings.NODE_ID));
-    body.put("addr", configuration.value(Settings.RAFT_ADDR).toString());
-    if (configuration.value(MemberSettings.LEARNER)) { // earlier servers refuse the field
+    self =
+        new JoinRequest(
+            configuration.value(Settings.NODE_ID),
+            configuration.value(Settings.RAFT_ADDR).toString(),
+            configuration.value(MemberSettings.LEARNER));
+    body.put("node_id", self.nodeId());
+    body.put("addr", self.address());
+    if (self.learner()) { // earlier servers refuse the field
       body.put("learner", true);
     }
     this.token = configuration.value(Settings.CLUSTER_TOKEN);
   }
 
   public static JoinClient of(
-      Replication replication, Configuration configuration, Optional<NodeTls> tls) {
+      Replication replication,
+      Configuration configuration,
+      Optional<NodeTls> tls,
+      PeerJoinTransport peers) {
     return new JoinClient(
         () -> replication.participation().joining(),
         configuration,
         tls,
-        JoinTargets.of(configuration.value(Settings.JOIN_ADDR)));
+        JoinTargets.of(configuration.value(Settings.JOIN_ADDR)),
+        () -> peers);
   }
 
   /**
@@ -85,13 +105,33 @@ public final class JoinClient {
   }
 
   private CompletableFuture<Void> sendTo(Target target) {
+    if (PeerUrl.isValid(target.uri().toString())) {
+      return sendToPeer(target.uri());
+    }
     URI uri = target.uri().resolve("/cluster/join");
     return new NodeRequest(uri, sockets(target), CONNECT, DEADLINE)
         .header("X-Cluster-Token", token)
         .post(body)
         .sendAsync(response -> Map.entry(response.status(), response.text().strip()))
         .exceptionally(error -> Map.entry(0, "no answer: " + error.getCause()))
-        .thenAccept(reply -> report(uri, reply.getKey(), reply.getValue()));
+        .thenAccept(reply -> report(uri, reply.getKey() == 200, reply.getValue()));
+  }
+
+  private CompletableFuture<Void> sendToPeer(URI uri) {
+    return peers
+        .get()
+        .send(PeerUrl.addressOf(uri.toString()), self, token, DEADLINE)
+        .exceptionally(error -> new ChangeReply.Unknown("no answer: " + error.getCause()))
+        .thenAccept(reply -> report(uri, reply instanceof ChangeReply.Done, textOf(reply)));
+  }
+
+  private static String textOf(ChangeReply reply) {
+    return switch (reply) {
+      case ChangeReply.Done _, ChangeReply.NotMember _ -> reply.toString();
+      case ChangeReply.Refused(String _, String reason) -> reason;
+      case ChangeReply.Unavailable(Refusal why) -> Problems.of(why).message();
+      case ChangeReply.Unknown(String reason) -> reason;
+    };
   }
 
   /** Returns the sockets for the present files of TLS. */
@@ -106,8 +146,8 @@ public final class JoinClient {
   }
 
   /** Logs the result. A series of equal failures at the same target is logged once. */
-  private void report(URI uri, int status, String text) {
-    if (status == 200) {
+  private void report(URI uri, boolean hasJoined, String text) {
+    if (hasJoined) {
       LOG.info("joined the cluster through {}", uri);
     } else if (!text.equals(lastFailures.put(uri, text))) {
       LOG.warn("could not join through {}: {}; trying again", uri, text);

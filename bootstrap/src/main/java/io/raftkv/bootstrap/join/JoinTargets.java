@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.join;
 
+import io.raftkv.bootstrap.config.PeerUrl;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -52,6 +53,9 @@ final class JoinTargets {
   private void add(String url) {
     URI uri = URI.create(url);
     left.add(new Target(uri, null));
+    if (PeerUrl.isValid(url)) {
+      return; // the address of one member
+    }
     try {
       InetAddress[] addresses = resolver.resolve(uri.getHost());
       for (int i = 1; i < addresses.length; i++) {

@@ -33,7 +33,7 @@ final class LogConfiguration extends AbstractConfiguration {
           "stdout", ConsoleAppender.Target.SYSTEM_OUT, "stderr", ConsoleAppender.Target.SYSTEM_ERR);
 
   /** The libraries that log at info about themselves only. */
-  private static final List<String> LIBRARIES =
+  static final List<String> LIBRARIES =
       List.of("org.xnio", "org.jboss", "io.undertow", "org.apache.ratis", "software.amazon");
 
   private final Level level;

@@ -151,4 +151,16 @@ public final class LogSetup {
       LogManager.shutdown();
     }
   }
+
+  /** Returns whether the logger is that of a library whose info lines are only about itself. */
+  public static boolean isOfLibrary(String logger) {
+    return LogConfiguration.LIBRARIES.stream().anyMatch(logger::startsWith);
+  }
+
+  /** Shortens the stack traces of Ratis, and drops its errors that mean nothing. */
+  public static void filterRatis(AbstractConfiguration configuration) {
+    LoggerConfig ratis = new LoggerConfig("org.apache.ratis", Level.ALL, true);
+    ratis.addFilter(new RatisLogFilter());
+    configuration.addLogger(ratis.getName(), ratis);
+  }
 }

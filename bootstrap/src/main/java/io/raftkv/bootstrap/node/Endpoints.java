@@ -3,19 +3,23 @@ package io.raftkv.bootstrap.node;
 import dagger.Lazy;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.raftkv.adapters.grpc.GrpcEndpoint;
+import io.raftkv.adapters.grpc.LocalEndpoint;
 import io.raftkv.adapters.grpc.etcd.EtcdEndpoint;
 import io.raftkv.adapters.grpc.etcd.options.EtcdOptions;
 import io.raftkv.adapters.grpc.server.GrpcOptions;
 import io.raftkv.adapters.http.HttpEndpoint;
 import io.raftkv.adapters.http.options.HttpOptions;
 import io.raftkv.application.admission.UseCases;
+import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.ConnectionBudget;
 import io.raftkv.bootstrap.config.HostPort;
+import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.limits.ConnectionMonitor;
 import io.raftkv.bootstrap.metrics.EtcdMeters;
 import io.raftkv.bootstrap.metrics.GrpcMeters;
 import io.raftkv.bootstrap.metrics.HttpMeters;
 import io.raftkv.bootstrap.startup.StartupErrors;
+import io.raftkv.protocol.local.LocalTransport;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.io.IOException;
@@ -32,8 +36,8 @@ import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The endpoints for clients: HTTP, gRPC and etcd's API, each if enabled. Opened once, then closed
- * once.
+ * The endpoints for clients: HTTP, gRPC, etcd's API and calls within the process, each if enabled.
+ * Opened once, then closed once.
  */
 @Singleton
 final class Endpoints {
@@ -49,6 +53,9 @@ final class Endpoints {
   private final NodeState status;
   private final ConnectionBudget connectionBudget;
   private final ConnectionMonitor connections;
+  private final Configuration configuration;
+  private final Peers peers;
+  private volatile @Nullable LocalEndpoint local;
   private @Nullable HttpEndpoint http;
   private @Nullable GrpcEndpoint grpc;
   private @Nullable EtcdEndpoint etcd;
@@ -63,7 +70,11 @@ final class Endpoints {
       PrometheusMeterRegistry prometheus,
       EtcdMeters etcdMeters,
       ConnectionBudget connectionBudget,
-      ConnectionMonitor connections) {
+      ConnectionMonitor connections,
+      Configuration configuration,
+      Peers peers) {
+    this.configuration = configuration;
+    this.peers = peers;
     this.httpOptions = httpOptions;
     this.grpcOptions = grpcOptions;
     this.etcdOptions = etcdOptions;
@@ -127,10 +138,24 @@ final class Endpoints {
       return StartupErrors.listening(
           e, "change it in --etcd.addr, --etcd.listen-urls or --etcd.metrics-urls");
     }
-    if (connectionBudget.shortage() != null) {
+    peers.serveJoins(useCases);
+    if (connectionBudget.shortage() != null && (http != null || grpc != null || etcd != null)) {
       LOG.warn("{}; raise the limit of open files (ulimit -n)", connectionBudget.shortage());
     }
     return null;
+  }
+
+  /** Opens the endpoint for the program in whose process the node runs. */
+  LocalTransport openLocal() {
+    LocalEndpoint opened =
+        new LocalEndpoint(
+            Math.toIntExact(configuration.value(Settings.MAX_REQUEST_SIZE)),
+            Math.toIntExact(configuration.value(Settings.MAX_KEY_SIZE)),
+            useCases,
+            new GrpcMeters(prometheus),
+            useCases.admissionControl().scheduler().scans());
+    local = opened;
+    return opened.transport();
   }
 
   /** Returns the addresses on which the endpoints listen, for the log. */
@@ -170,6 +195,10 @@ final class Endpoints {
 
   /** Tells clients to use another node. Requests on open connections are still served. */
   void leave() {
+    LocalEndpoint own = local;
+    if (own != null) {
+      own.drain();
+    }
     if (grpc != null) {
       grpc.drain();
     }
@@ -208,6 +237,10 @@ final class Endpoints {
     }
     if (etcd != null) {
       ended &= etcd.stop(Duration.ofNanos(Math.max(0, end - System.nanoTime())));
+    }
+    LocalEndpoint own = local;
+    if (own != null) {
+      ended &= own.stop(Duration.ofNanos(Math.max(0, end - System.nanoTime())));
     }
     return ended;
   }

@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.node;
 
+import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.application.api.admin.Leadership;
 import io.raftkv.application.api.admin.NodeStatus;
@@ -17,6 +18,7 @@ import io.raftkv.bootstrap.startup.HeapGuard;
 import io.raftkv.bootstrap.startup.StartListener;
 import io.raftkv.bootstrap.startup.StartupErrors;
 import io.raftkv.bootstrap.tools.server.LocalServer;
+import io.raftkv.protocol.local.LocalTransport;
 import io.raftkv.time.GoDuration;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -233,6 +235,18 @@ public final class Node implements LocalServer {
   /** Returns the address for clients of etcd; null if the node does not listen for them. */
   public @Nullable String etcdAddress() {
     return status.etcdAddress();
+  }
+
+  /**
+   * Begins to serve the program in whose process the node runs. Call this once, after the start.
+   */
+  public LocalTransport openLocalTransport() {
+    return endpoints.openLocal();
+  }
+
+  /** Returns the registry of the node's metrics. */
+  public MeterRegistry meterRegistry() {
+    return meters.registry();
   }
 
   /** Returns the state that the node reports to clients. */

@@ -51,6 +51,10 @@ final class NodeMeters implements AutoCloseable {
     this.tls = tls;
   }
 
+  MeterRegistry registry() {
+    return series.registry();
+  }
+
   synchronized void bind() {
     bindStore();
     bindHealth();

@@ -4,6 +4,7 @@ import dagger.Lazy;
 import io.raftkv.adapters.raft.network.PeerDebugTransport;
 import io.raftkv.adapters.raft.network.PeerNetwork;
 import io.raftkv.adapters.storage.directory.DataDirectory;
+import io.raftkv.application.admission.UseCases;
 import io.raftkv.application.shard.host.ReplicaPeers;
 import io.raftkv.application.shard.rpc.ShardRequest;
 import io.raftkv.application.shard.rpc.ShardResponse;
@@ -11,6 +12,7 @@ import io.raftkv.application.shard.rpc.ShardTransport;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.HeapBudget;
 import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.join.PeerJoins;
 import io.raftkv.bootstrap.limits.ConnectionMonitor;
 import io.raftkv.bootstrap.tls.CallerAddresses;
 import io.raftkv.bootstrap.tls.NodeCertificates;
@@ -75,6 +77,16 @@ public final class Peers implements ReplicaPeers {
     }
     network.shardTransport().receive(server);
     return network.shardTransport();
+  }
+
+  /** Lets other nodes ask at the peers' port to join, if this node is in a cluster. */
+  void serveJoins(UseCases useCases) {
+    if (network != null) {
+      String token = configuration.value(Settings.CLUSTER_TOKEN);
+      network
+          .joinTransport()
+          .serve(new PeerJoins(useCases.cluster(), useCases.admissionControl(), token));
+    }
   }
 
   /** Returns the transport for the files of bug reports; null if the node runs alone. */

@@ -69,6 +69,7 @@ final class PeriodicTasks {
   private final DiskProbe dataDisk;
   private final Replication first;
   private final Endpoints endpoints;
+  private final Peers peers;
   private final NodeCertificates tls;
   private final NodeEncryption encryption;
   private final NodeValues values;
@@ -91,6 +92,7 @@ final class PeriodicTasks {
       NodeDisks disks,
       Replication first,
       Endpoints endpoints,
+      Peers peers,
       NodeCertificates tls,
       NodeEncryption encryption,
       NodeValues values,
@@ -107,6 +109,7 @@ final class PeriodicTasks {
     this.dataDisk = disks.data();
     this.first = first;
     this.endpoints = endpoints;
+    this.peers = peers;
     this.tls = tls;
     this.encryption = encryption;
     this.values = values;
@@ -163,7 +166,8 @@ final class PeriodicTasks {
       startValueTasks();
     }
     if (!configuration.value(Settings.JOIN_ADDR).isEmpty()) {
-      JoinClient request = JoinClient.of(first, configuration, tls.clients());
+      JoinClient request =
+          JoinClient.of(first, configuration, tls.clients(), peers.network().joinTransport());
       every(
           JOIN,
           () -> {

@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.join;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.raftkv.bootstrap.config.ConfigOutcome;
 import io.raftkv.bootstrap.config.ConfigSource;
@@ -96,7 +97,9 @@ final class JoinClientTest {
                       InetAddress.ofLiteral("127.0.0.1"), InetAddress.getByName("127.0.0.2")
                     }
                     : InetAddress.getAllByName(host));
-    JoinClient request = new JoinClient(() -> !joined, configuration, tls, targets);
+    JoinClient request =
+        new JoinClient(
+            () -> !joined, configuration, tls, targets, () -> fail("no URL names a peer"));
     for (int attempt = 0; attempt < 10 && !joined; attempt++) {
       request.send().join();
     }

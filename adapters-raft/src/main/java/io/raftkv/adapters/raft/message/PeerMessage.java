@@ -4,6 +4,7 @@ import io.raftkv.adapters.raft.member.Timeline;
 import io.raftkv.adapters.raft.options.DebugFile;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
+import io.raftkv.application.api.admin.Cluster.JoinRequest;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.log.LeaseRenewer;
 import io.raftkv.application.trace.RequestTrace;
@@ -142,6 +143,19 @@ public sealed interface PeerMessage {
     REGISTER,
     /** A registration, in the same form, is removed. */
     UNREGISTER
+  }
+
+  /**
+   * Asks any member to add the sender, which has no data. The response is {@link Changed}. Nodes
+   * before 1.3.0 refuse that.
+   *
+   * @param token the sender's {@code raft.cluster_token}; empty if it has none
+   */
+  record Join(JoinRequest request, String token) implements NodeMessage {
+    @Override
+    public String toString() {
+      return request.toString();
+    }
   }
 
   /** Says what became of the change. */

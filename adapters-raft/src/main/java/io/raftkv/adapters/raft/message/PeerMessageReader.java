@@ -7,6 +7,7 @@ import io.raftkv.adapters.raft.options.DebugFile;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Alarm;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
+import io.raftkv.application.api.admin.Cluster.JoinRequest;
 import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.clock.StoreClock;
@@ -85,6 +86,8 @@ final class PeerMessageReader {
       case PeerMessageWriter.PREPARED -> new PeerMessage.Prepared(text());
       case PeerMessageWriter.CHANGE ->
           new PeerMessage.Change(uuid(), PeerMessage.ChangeKind.valueOf(text()), text(), text());
+      case PeerMessageWriter.JOIN ->
+          new PeerMessage.Join(new JoinRequest(text(), text(), in.get() != 0), text());
       case PeerMessageWriter.CHANGED -> new PeerMessage.Changed(change(in.get()));
       case PeerMessageWriter.LEAVE -> new PeerMessage.Leave(uuid(), text());
       case PeerMessageWriter.SWAP -> new PeerMessage.Swap(texts());

@@ -4,6 +4,7 @@ import io.raftkv.adapters.raft.member.Timeline;
 import io.raftkv.adapters.raft.options.DebugFile;
 import io.raftkv.application.api.admin.Alarm;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
+import io.raftkv.application.api.admin.Cluster.JoinRequest;
 import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.port.log.LeaseRenewer;
 import io.raftkv.application.trace.RequestTrace;
@@ -54,6 +55,7 @@ final class PeerMessageWriter {
   static final int FETCH_DEBUG_FILES = 35;
   static final int DEBUG_FILES = 36;
   static final int SWAP = 37;
+  static final int JOIN = 38;
   static final int CHANGE_DONE = 1;
   static final int CHANGE_NOT_MEMBER = 2;
   static final int CHANGE_REFUSED = 3;
@@ -209,6 +211,13 @@ final class PeerMessageWriter {
         text(kind.name());
         text(nodeId);
         text(address);
+      }
+      case PeerMessage.Join(JoinRequest request, String token) -> {
+        out.writeByte(JOIN);
+        text(request.nodeId());
+        text(request.address());
+        out.writeBoolean(request.learner());
+        text(token);
       }
       case PeerMessage.Changed(ChangeReply reply) -> {
         out.writeByte(CHANGED);

@@ -48,6 +48,7 @@ public final class PeerNetwork implements AutoCloseable {
   private final TimelineCheck timelines = new TimelineCheck();
   private final PeerChannels connections;
   private final PeerDebugTransport debugTransport;
+  private final PeerJoinTransport joinTransport;
   private final PeerEndpoint endpoint;
   private final PeerShardTransport shardTransport;
   private final Supplier<@Nullable NodeCondition> condition;
@@ -82,6 +83,7 @@ public final class PeerNetwork implements AutoCloseable {
     shardTransport = new PeerShardTransport(connections);
     endpoint = new PeerEndpoint(groups, timelines, security, threads);
     debugTransport = new PeerDebugTransport(connections);
+    joinTransport = new PeerJoinTransport(connections);
   }
 
   /** Sets what returns the observer for each node's name. */
@@ -187,6 +189,11 @@ public final class PeerNetwork implements AutoCloseable {
   /** Returns the transport for the files of bug reports. */
   public PeerDebugTransport debugTransport() {
     return debugTransport;
+  }
+
+  /** Returns the transport for the requests of nodes that want to join. */
+  public PeerJoinTransport joinTransport() {
+    return joinTransport;
   }
 
   /** Returns a check of whether a group goes on without this node. */

@@ -11,6 +11,7 @@ import io.raftkv.adapters.raft.options.DebugFile;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Alarm;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
+import io.raftkv.application.api.admin.Cluster.JoinRequest;
 import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.clock.StoreClock;
@@ -128,6 +129,7 @@ final class PeerMessageTest {
           new PeerMessage.Introduction(new Timeline(ID, Map.of("n1", ID))),
           new PeerMessage.Prepared(""),
           new PeerMessage.Swap(List.of("UNDECIDED", "")),
+          new PeerMessage.Join(new JoinRequest("n4", "host:7000", true), "secret"),
           new PeerMessage.Change(ID, PeerMessage.ChangeKind.TRANSFER, "n3", ""),
           new PeerMessage.Changed(new ChangeReply.Done("n3")),
           new PeerMessage.Changed(new ChangeReply.NotMember("x", List.of("n1", "n2"))),

@@ -38,6 +38,7 @@ public final class ConfigSource {
       assignVariables(values, variables.settings());
       assign(values, parsed.given());
       Configuration configuration = checked(values, variables);
+      EtcdSettings.requireClientPort(configuration);
       return parsed.print()
           ? new ConfigOutcome.Print(configuration.print())
           : new ConfigOutcome.Run(configuration);
@@ -60,7 +61,17 @@ public final class ConfigSource {
     assign(values, implied);
     assignVariables(values, variables.settings());
     assign(values, given);
-    return checked(values, variables);
+    Configuration configuration = checked(values, variables);
+    EtcdSettings.requireClientPort(configuration);
+    return configuration;
+  }
+
+  /** Reads and checks the flags of a node whose program calls it, so that it needs no port. */
+  public static Configuration ofMember(List<String> flags) throws ConfigException {
+    Flags.Parsed parsed = new Flags().parse(flags.toArray(String[]::new));
+    Map<String, Configuration.Assigned> values = defaults(false);
+    assign(values, parsed.given());
+    return checked(values, new EnvironmentSource(Map.of()));
   }
 
   private static Configuration checked(
@@ -68,6 +79,7 @@ public final class ConfigSource {
       throws ConfigException {
     Configuration configuration = new Configuration(values);
     variables.refuseUnknown(configuration);
+    HeapBudget.check(configuration);
     RaftRules.check(configuration);
     AuthRules.check(configuration);
     TlsRules.check(configuration);

@@ -235,13 +235,16 @@ public final class EtcdSettings {
         throw configuration.error(urls, "https:// needs a certificate; set tls.enabled as well");
       }
     }
-    if (isEnabled(configuration)) {
-      return;
-    }
-    if (!configuration.value(METRICS_URLS).isEmpty()) {
+    if (!isEnabled(configuration) && !configuration.value(METRICS_URLS).isEmpty()) {
       throw configuration.error(METRICS_URLS, "etcd's API is off; set etcd.listen_urls as well");
     }
-    if (!configuration.value(Settings.ENABLE_HTTP) && !configuration.value(Settings.ENABLE_GRPC)) {
+  }
+
+  /** Refuses settings with which a node has no port for clients. */
+  static void requireClientPort(Configuration configuration) throws ConfigException {
+    if (!isEnabled(configuration)
+        && !configuration.value(Settings.ENABLE_HTTP)
+        && !configuration.value(Settings.ENABLE_GRPC)) {
       throw configuration.error(
           Settings.ENABLE_HTTP,
           "no client could reach the node; set server.enable_grpc or etcd.listen_urls");

@@ -40,6 +40,8 @@ public record HeapBudget(long maxBytes, long heapBytes, Configuration configurat
   /** The regions for requests that are so large that each of their copies takes a whole one. */
   private static final int REQUEST_REGIONS = 8;
 
+  private static final long BUDGET_BYTES_MIN = 64L << 20;
+
   private static final long NO_MAX = Long.MAX_VALUE;
 
   /** A share of what the keys leave, by its number of parts and its greatest limit. */
@@ -90,12 +92,25 @@ public record HeapBudget(long maxBytes, long heapBytes, Configuration configurat
 
   /** Returns the budget for this process and its garbage collector. */
   public static HeapBudget ofThisProcess(Configuration configuration) {
-    return of(processBytes(), regionBytes(), configuration);
+    long given = configuration.value(Settings.MEMORY_BUDGET);
+    return of(given == 0 ? processBytes() : given, regionBytes(), configuration);
+  }
+
+  static void check(Configuration configuration) throws ConfigException {
+    long given = configuration.value(Settings.MEMORY_BUDGET);
+    if (given != 0 && (given < BUDGET_BYTES_MIN || given > processBytes())) {
+      throw configuration.error(
+          Settings.MEMORY_BUDGET,
+          "it must be at least 64 MiB, and at most the JVM's heap (-Xmx) of "
+              + (processBytes() >> 20)
+              + " MiB");
+    }
   }
 
   /** Returns whether the largest values would waste room in the G1 regions of this process. */
   public static boolean losesRoomToRegions(Configuration configuration) {
-    return ofThisProcess(configuration).heapBytes() < processBytes();
+    HeapBudget budget = ofThisProcess(configuration);
+    return budget.heapBytes() < budget.maxBytes();
   }
 
   /**

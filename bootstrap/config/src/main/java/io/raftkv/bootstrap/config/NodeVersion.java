@@ -16,9 +16,10 @@ public final class NodeVersion {
       Optional.ofNullable(NodeVersion.class.getModule().getDescriptor())
           .or(NodeVersion::descriptorOnClassPath)
           .flatMap(ModuleDescriptor::rawVersion)
+          .or(() -> resource("version")) // the classes in raftkv-member have no descriptor
           .orElse("unknown");
 
-  private static final String COMMIT = readCommit();
+  private static final String COMMIT = resource("commit").orElse("unknown");
 
   private NodeVersion() {}
 
@@ -40,9 +41,9 @@ public final class NodeVersion {
     return VERSION + "+" + COMMIT;
   }
 
-  private static String readCommit() {
-    try (InputStream in = NodeVersion.class.getResourceAsStream("/META-INF/raftkv/commit")) {
-      return in == null ? "unknown" : new String(in.readAllBytes(), UTF_8);
+  private static Optional<String> resource(String name) {
+    try (InputStream in = NodeVersion.class.getResourceAsStream("/META-INF/raftkv/" + name)) {
+      return in == null ? Optional.empty() : Optional.of(new String(in.readAllBytes(), UTF_8));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -245,7 +245,7 @@ record SettingType<T>(String name, Reader<T> reader, Function<T, String> writer)
       if (url.isBlank()) {
         throw new BadValueException("a URL, or several with commas between, none of them empty");
       }
-      urls.add(url(url.strip()));
+      urls.add(PeerUrl.isValid(url.strip()) ? url.strip() : url(url.strip()));
     }
     return List.copyOf(urls);
   }

@@ -255,8 +255,8 @@ public final class Settings {
           "raft.join_addr",
           SettingType.URLS,
           "",
-          "the URL of any member of the cluster to join, or several, asked in turn; ignored while"
-              + " the node has its data");
+          "the URL of any member of the cluster to join, or several, asked in turn; raft://HOST:PORT"
+              + " names a member's raft.raft_addr; ignored while the node has its data");
 
   public static final Setting<Map<String, String>> INITIAL_CLUSTER =
       TABLE.own(
@@ -428,6 +428,14 @@ public final class Settings {
           SettingType.POSITIVE_DURATION,
           "10s",
           "how long a response may make no progress, and a write may wait for its outcome");
+
+  public static final Setting<Long> MEMORY_BUDGET =
+      TABLE.own(
+          "performance.memory_budget",
+          SettingType.size(0, Long.MAX_VALUE),
+          "0",
+          "the part of the heap by which the node sets its limits, in bytes, at least 64 MiB; 0"
+              + " means the whole heap");
 
   public static final Setting<Long> MAX_REQUEST_SIZE =
       TABLE.shared(

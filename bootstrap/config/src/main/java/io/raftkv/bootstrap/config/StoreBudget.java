@@ -94,7 +94,10 @@ public record StoreBudget(
    * that is two thirds used, because that one would raise the next alarm.
    */
   public String cure(HeapBudget heap, long storeBytes, long bytesInHeap) {
-    String larger = "a larger heap (-Xmx in KVSTORE_OPTS)";
+    String larger =
+        heap.configuration().value(Settings.MEMORY_BUDGET) == 0
+            ? "a larger heap (-Xmx in KVSTORE_OPTS)"
+            : "a larger performance.memory_budget";
     List<String> needs = new ArrayList<>();
     if (isOnDisk() && storeBytes >= quotaBytes / 3 * 2) {
       needs.add("storage.disk_quota_bytes above " + quotaBytes);

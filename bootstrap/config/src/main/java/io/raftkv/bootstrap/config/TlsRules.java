@@ -1,7 +1,5 @@
 package io.raftkv.bootstrap.config;
 
-import java.net.URI;
-
 /**
  * The consistency checks across the TLS settings, so that a node never ignores a request for TLS.
  */
@@ -24,7 +22,7 @@ final class TlsRules {
     }
     boolean plain =
         configuration.value(Settings.JOIN_ADDR).stream()
-            .anyMatch(member -> !"https".equals(URI.create(member).getScheme()));
+            .anyMatch(member -> member.startsWith("http:"));
     if (enabled && !mixed && plain) {
       throw configuration.error(
           Settings.JOIN_ADDR,

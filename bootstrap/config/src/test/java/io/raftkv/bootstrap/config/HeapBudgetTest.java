@@ -37,6 +37,12 @@ final class HeapBudgetTest {
   }
 
   @Test
+  void aBudgetReplacesTheSizeOfTheHeap() {
+    Configuration guest = configuration("--performance.memory-budget=64MiB");
+    assertEquals(64 * MIB, HeapBudget.ofThisProcess(guest).maxBytes());
+  }
+
+  @Test
   void halfEmptyRegionsOfLargeValuesCountHalf() {
     assertEquals(512 * MIB, HeapBudget.fillable(512 * MIB, 0, MIB));
     assertEquals(256 * MIB, HeapBudget.fillable(512 * MIB, MIB, MIB));

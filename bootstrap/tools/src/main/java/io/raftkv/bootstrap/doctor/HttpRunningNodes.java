@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.doctor;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.HostPort;
+import io.raftkv.bootstrap.config.PeerUrl;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.http.MemberSettingsQuery;
 import io.raftkv.bootstrap.http.NodeRequest;
@@ -71,7 +72,9 @@ final class HttpRunningNodes implements RunningNodes {
   @Override
   public List<Node> others() {
     Set<URI> addresses = new LinkedHashSet<>();
-    settings.value(Settings.JOIN_ADDR).forEach(member -> addresses.add(URI.create(member)));
+    settings.value(Settings.JOIN_ADDR).stream()
+        .filter(member -> !PeerUrl.isValid(member))
+        .forEach(member -> addresses.add(URI.create(member)));
     int port = settings.value(Settings.HTTP_ADDR).port();
     Map<String, String> members = settings.value(Settings.INITIAL_CLUSTER);
     String ownHost = hostOf(members.getOrDefault(settings.value(Settings.NODE_ID), ":"));

@@ -1,6 +1,7 @@
 package io.raftkv.bootstrap.doctor;
 
 import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.PeerUrl;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.TransitionSettings;
 import io.raftkv.bootstrap.tls.NodeCertificates;
@@ -55,7 +56,14 @@ final class PeersCheck implements Check {
             findings.add(reach("peer " + name, address, tls));
           }
         });
-    List<String> addresses = settings.value(Settings.JOIN_ADDR);
+    List<String> addresses = new ArrayList<>();
+    for (String url : settings.value(Settings.JOIN_ADDR)) {
+      if (!PeerUrl.isValid(url)) {
+        addresses.add(url);
+      } else if (!members.containsValue(PeerUrl.addressOf(url))) {
+        findings.add(reach(Settings.JOIN_ADDR.name(), PeerUrl.addressOf(url), tls));
+      }
+    }
     if (!addresses.isEmpty()) {
       findings.add(reachMemberToJoin(addresses));
     }
