@@ -42,6 +42,8 @@
     <module>bootstrap/config</module>
     <module>bootstrap/tools</module>
     <module>bootstrap</module>
+    <module>bootstrap/member</module>
+    <module>bootstrap/member/aws</module>
     <module>bootstrap/embedded</module>
     <module>bootstrap/spring</module>
     <module>bootstrap/benchmarks</module>
@@ -142,6 +144,9 @@
     <ratis.version>3.3.0</ratis.version>
     <ratis.thirdparty.version>1.1.0</ratis.thirdparty.version>
     <selenium.version>4.54.0</selenium.version>
+    <!-- The oldest versions that the adapters support. -->
+    <shedlock.version>6.6.1</shedlock.version>
+    <spring-integration.version>6.5.5</spring-integration.version>
     <slf4j.version>2.0.20</slf4j.version>
     <smallrye.version>2.14.0</smallrye.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
@@ -189,6 +194,8 @@
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bootstrap-access</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bootstrap-config</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bootstrap-tools</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-member</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-member-aws</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-benchmarks</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>

@@ -18,7 +18,10 @@
     <!-- For programs that call etcd's API. -->
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-protocol-etcd</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><optional>true</optional></dependency>
-    <!-- The server is packed into the jar with its libraries, so that no BOM of a program changes their versions. -->
+    <!-- Their jars have the server. -->
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-member</artifactId></dependency>
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-member-aws</artifactId></dependency>
+    <!-- For the tests of a build that packs no jars. -->
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bootstrap</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
@@ -38,7 +41,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration><useModulePath>false</useModulePath></configuration>
       </plugin>
-      <!-- These tests use the jar, and so the server in it. -->
+      <!-- These tests use the jars, and so the server in them. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
@@ -47,28 +50,6 @@
           <redirectTestOutputToFile>${raftkv.quiet}</redirectTestOutputToFile>
           <classpathDependencyExcludes><exclude>io.raftkv:raftkv-bootstrap</exclude></classpathDependencyExcludes>
         </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-assembly-plugin</artifactId>
-        <configuration><recompressZippedFiles>false</recompressZippedFiles></configuration>
-        <executions>
-          <execution>
-            <id>server</id>
-            <phase>prepare-package</phase>
-            <goals><goal>single</goal></goals>
-            <configuration>
-              <descriptors><descriptor>src/assembly/server.xml</descriptor></descriptors>
-              <finalName>server</finalName>
-              <appendAssemblyId>false</appendAssemblyId>
-              <attach>false</attach>
-            </configuration>
-          </execution>
-          <execution>
-            <id>module-jar</id>
-            <configuration><descriptors><descriptor>src/assembly/jar.xml</descriptor></descriptors></configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

@@ -318,8 +318,7 @@ public final class EmbeddedRaftKv implements AutoCloseable {
             var changes =
                 adapters.of("n" + (store.nodes.size() + 1), NodeSettings.needsOwnLog(flags));
             boolean sharesClock = adapters.shareClock();
-            store.nodes.add(
-                new EmbeddedNode(() -> Server.get().start(flags, changes, sharesClock)));
+            store.nodes.add(new EmbeddedNode(() -> TestServer.start(flags, changes, sharesClock)));
           }
           var _ = store.awaitLeader();
           ready = true;

@@ -269,7 +269,7 @@ final class AdaptersIT {
   }
 
   private static boolean isShared(String name) {
-    return ServerLoader.SHARED.stream().anyMatch((name + ".")::startsWith);
+    return TestServer.SHARED.stream().anyMatch((name + ".")::startsWith);
   }
 
   /** A port's new method has a default, so the compiler would not miss it in a wrapper. */

@@ -40,15 +40,17 @@ public final class ForwardedLog {
     configuration.addAppender(lines);
     configuration.getRootLogger().addAppender(lines, Level.ALL, null);
     configuration.addFilter(new Levels(loggers));
+    LogSetup.filterRatis(configuration);
     LogSetup.omitHostName(configuration);
     Configurator.initialize(configuration);
   }
 
-  private static System.Logger.Level levelOf(Level level) {
+  private static System.Logger.Level levelOf(String logger, Level level) {
     return switch (level.getStandardLevel()) {
       case OFF, FATAL, ERROR -> System.Logger.Level.ERROR;
       case WARN -> System.Logger.Level.WARNING;
-      case INFO -> System.Logger.Level.INFO;
+      case INFO ->
+          LogSetup.isOfLibrary(logger) ? System.Logger.Level.DEBUG : System.Logger.Level.INFO;
       case DEBUG -> System.Logger.Level.DEBUG;
       case TRACE, ALL -> System.Logger.Level.TRACE;
     };
@@ -67,7 +69,7 @@ public final class ForwardedLog {
       loggers
           .apply(event.getLoggerName())
           .log(
-              levelOf(event.getLevel()),
+              levelOf(event.getLoggerName(), event.getLevel()),
               event.getMessage().getFormattedMessage(),
               event.getThrown());
     }
@@ -81,7 +83,7 @@ public final class ForwardedLog {
     }
 
     private Result decide(Logger logger, Level level) {
-      return loggers.apply(logger.getName()).isLoggable(levelOf(level))
+      return loggers.apply(logger.getName()).isLoggable(levelOf(logger.getName(), level))
           ? Result.ACCEPT
           : Result.DENY;
     }

@@ -1,3 +1,3 @@
-/** Nodes in the JVM of another program. The module for users' tests builds on this package. */
+/** Nodes in the JVM of another program. Members and users' tests build on this package. */
 @org.jspecify.annotations.NullMarked
 package io.raftkv.bootstrap.inprocess;

@@ -18,11 +18,9 @@
         <include>licenses/*</include>
       </includes>
     </fileSet>
+    <fileSet>
+      <directory>${project.build.directory}/packed/server</directory>
+      <outputDirectory>META-INF/raftkv/server</outputDirectory>
+    </fileSet>
   </fileSets>
-  <files>
-    <file>
-      <source>${project.build.directory}/server.zip</source>
-      <outputDirectory>META-INF/raftkv</outputDirectory>
-    </file>
-  </files>
 </assembly>

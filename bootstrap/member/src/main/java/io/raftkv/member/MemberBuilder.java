@@ -1,0 +1,141 @@
+package io.raftkv.member;
+
+import io.raftkv.client.RaftKvClientBuilder;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The description of a {@link RaftKvMember}. Not thread-safe. */
+public final class MemberBuilder {
+  private final String name;
+  private final Path directory;
+  private final Map<String, String> voters = new LinkedHashMap<>();
+  private final Map<String, String> given = new LinkedHashMap<>();
+  private Consumer<RaftKvClientBuilder> clientSetUp = _ -> {};
+  private @Nullable String address;
+
+  MemberBuilder(String name, Path directory) {
+    this.name = Objects.requireNonNull(name, "name");
+    this.directory = Objects.requireNonNull(directory, "directory");
+  }
+
+  /**
+   * Sets the first voters of the cluster, the same on all instances.
+   *
+   * @param list {@code name=host:port} for each, with commas between. The peers' port is meant
+   * @throws IllegalArgumentException if the list has another form
+   */
+  public MemberBuilder members(String list) {
+    voters.clear();
+    for (String member : list.split(",", -1)) {
+      String[] parts = member.split("=", -1);
+      if (parts.length != 2 || voters.put(parts[0].strip(), parts[1].strip()) != null) {
+        throw new IllegalArgumentException(
+            "members: give each once, as in a=10.0.0.1:7000,b=10.0.0.2:7000, and not: " + list);
+      }
+    }
+    return this;
+  }
+
+  /**
+   * Sets the {@code host:port} at which the peers reach this instance. It is needed only if the
+   * instance is not among the {@link #members}. Such an instance joins as a learner.
+   */
+  public MemberBuilder address(String hostAndPort) {
+    address = hostAndPort;
+    return this;
+  }
+
+  /** Sets the part of the heap that the member may use: 64 MiB by default, and at least. */
+  public MemberBuilder memory(long bytes) {
+    if (bytes <= 0) {
+      throw new IllegalArgumentException("memory: it is at least 64 MiB, not " + bytes + " bytes");
+    }
+    return setting("performance.memory_budget", Long.toString(bytes));
+  }
+
+  /**
+   * Gives the member a setting of the server, such as {@code tls.enabled}. An address in {@code
+   * server.http_addr} or {@code server.grpc_addr} also opens that port. Variables of the
+   * environment have no effect.
+   */
+  public MemberBuilder setting(String setting, String value) {
+    if (!setting.matches("\\w+\\.[\\w.-]+")) {
+      throw new IllegalArgumentException(
+          "the name of a setting looks like storage.quota_bytes, without dashes in front and"
+              + " without its value");
+    }
+    given.put(setting.replace('-', '_'), Objects.requireNonNull(value, setting));
+    return this;
+  }
+
+  /** Sets up {@link RaftKvMember#client}, for example with its credentials. */
+  public MemberBuilder client(Consumer<RaftKvClientBuilder> setUp) {
+    clientSetUp = Objects.requireNonNull(setUp, "setUp");
+    return this;
+  }
+
+  /**
+   * Starts the member. Blocks until it has read its data, but does not wait for other members. A
+   * failed start leaves nothing open.
+   *
+   * @throws IllegalArgumentException if a setting is unknown or invalid
+   * @throws IllegalStateException if the member cannot start, for example without its port
+   */
+  public RaftKvMember start() {
+    List<String> flags = flags();
+    for (Map.Entry<String, String> setting : given.entrySet()) {
+      if (setting.getValue().matches("(?s)s3://.*|(.*,\\s*)?aws-kms:.*")
+          && !RaftKvMember.server().hasAws()) {
+        throw new IllegalArgumentException(
+            setting.getKey() + " needs the libraries of AWS; add the artifact raftkv-member-aws");
+      }
+    }
+    return RaftKvMember.start(name, flags, clientSetUp);
+  }
+
+  List<String> flags() {
+    if (voters.isEmpty()) {
+      throw new IllegalArgumentException(
+          "members: there are none; give name=host:port for each voter, with commas between");
+    }
+    String own = address == null ? voters.get(name) : address;
+    if (own == null) {
+      throw new IllegalArgumentException(
+          "members: "
+              + name
+              + " is not among "
+              + voters.keySet()
+              + "; a learner needs its address");
+    }
+    Map<String, String> settings = new LinkedHashMap<>();
+    settings.put("raft.enabled", "true");
+    settings.put("raft.node_id", name);
+    settings.put("raft.raft_addr", own);
+    settings.put(
+        "raft.initial_cluster", list(voter -> true, voter -> voter + "=" + voters.get(voter)));
+    settings.put(
+        "raft.join_addr",
+        list(voter -> !voter.equals(name), voter -> "raft://" + voters.get(voter)));
+    settings.put("raft.learner", Boolean.toString(!voters.containsKey(name)));
+    settings.put("storage.data_dir", directory.toString());
+    settings.put("server.enable_http", Boolean.toString(given.containsKey("server.http_addr")));
+    settings.put("server.enable_grpc", Boolean.toString(given.containsKey("server.grpc_addr")));
+    settings.put("performance.memory_budget", "64MiB");
+    settings.putAll(given);
+    return settings.entrySet().stream()
+        .map(setting -> "--" + setting.getKey() + "=" + setting.getValue())
+        .toList();
+  }
+
+  private String list(Predicate<String> which, UnaryOperator<String> text) {
+    return voters.keySet().stream().filter(which).map(text).collect(Collectors.joining(","));
+  }
+}
