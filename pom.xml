@@ -46,6 +46,9 @@
     <module>bootstrap/member/aws</module>
     <module>bootstrap/embedded</module>
     <module>bootstrap/spring</module>
+    <module>bootstrap/shedlock</module>
+    <module>bootstrap/spring/integration</module>
+    <module>bootstrap/member/spring</module>
     <module>bootstrap/benchmarks</module>
     <module>deploy/operator</module>
     <module>deploy/operator/tests</module>

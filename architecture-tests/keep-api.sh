@@ -12,7 +12,7 @@ git archive "$commit" | tar -x -C "$work"
 (
   cd "$work"
   "$(command -v mvn || echo ./mvnw)" -B -q compile -Dmaven.test.skip -am \
-    -pl :raftkv-spring-boot-starter,:raftkv-client-testing,:raftkv-testkit,:raftkv-embedded
+    -pl "$(git -C "$OLDPWD" grep -l '<unpublished>false' "$commit" -- '*/pom.xml' | sed 's/^[^:]*://' | paste -sd,)"
 )
 "$java" architecture-tests/src/test/java/io/raftkv/architecture/PublicApi.java "$work" "$work/api.jar.gz"
 kept=architecture-tests/src/test/resources/api

@@ -21,12 +21,17 @@
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bootstrap</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-testkit</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-benchmarks</artifactId></dependency>
-    <!-- japicmp loads the supertypes of the starter's classes. -->
+    <!-- japicmp loads the supertypes of the starters' and adapters' classes. -->
     <dependency>
       <groupId>org.springframework.boot</groupId><artifactId>spring-boot</artifactId><version>${spring-boot.version}</version><scope>test</scope>
       <!-- These would replace the server's versions. -->
       <exclusions><exclusion><groupId>io.micrometer</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
+    <dependency>
+      <groupId>org.springframework.integration</groupId><artifactId>spring-integration-core</artifactId><version>${spring-integration.version}</version><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency><groupId>net.javacrumbs.shedlock</groupId><artifactId>shedlock-core</artifactId><version>${shedlock.version}</version><scope>test</scope></dependency>
     <!-- The tests read the classes of these modules, so they must be built first. -->
     <dependency>
       <groupId>io.raftkv</groupId><artifactId>raftkv-embedded</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
@@ -34,6 +39,14 @@
     </dependency>
     <dependency>
       <groupId>io.raftkv</groupId><artifactId>raftkv-spring-boot-starter</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.raftkv</groupId><artifactId>raftkv-member-spring-boot-starter</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.raftkv</groupId><artifactId>raftkv-spring-integration</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>

@@ -51,7 +51,8 @@ fi
 step "Building the libraries with sources and Javadoc, the operator and the SBOM"
 # shellcheck disable=SC2086 # MVN is a command with flags
 nice -n 19 $MVN -q package cyclonedx:makeAggregateBom -Dmaven.test.skip -Drelease.directory="$out" -am \
-  -pl bootstrap/spring,adapters-grpc/client/testing,application/testkit,bootstrap/embedded,deploy/operator
+  -pl adapters-grpc/client/testing,application/testkit,bootstrap/embedded,deploy/operator \
+  -pl bootstrap/member/spring,bootstrap/shedlock,bootstrap/spring/integration
 
 step "Collecting the Maven artifacts"
 add_module . raftkv

@@ -34,7 +34,9 @@ final class LayerIT {
   void everyModuleAndEveryServerStarts() throws Exception {
     List<Path> path = new ArrayList<>(List.of(House.ROOT.resolve("bootstrap/target/lib")));
     path.addAll(modulesOfBenchmarks()); // not part of the distribution
-    path.add(House.ROOT.resolve("bootstrap/embedded/target/classes")); // nor is this
+    for (String library : List.of("embedded", "member", "member/aws")) { // nor are these
+      path.add(House.classes("bootstrap/" + library));
+    }
     path.add(House.ROOT.resolve("architecture-tests/target/layer-classes"));
     ModuleFinder finder = ModuleFinder.of(path.toArray(Path[]::new));
     Set<String> names =
@@ -46,6 +48,9 @@ final class LayerIT {
     product.remove("io.raftkv.history"); // only for tests
     product.remove("io.raftkv.client.testing"); // for the tests of users, with libraries of its own
     product.remove("io.raftkv.client.spring"); // needs Spring Boot
+    product.remove("io.raftkv.member.spring"); // as does this
+    product.remove("io.raftkv.client.integration"); // needs Spring Integration
+    product.remove("io.raftkv.client.shedlock"); // needs ShedLock
     assertTrue(names.containsAll(product), names.toString());
     assertTrue(names.contains("org.apache.ratis"), names.toString());
 

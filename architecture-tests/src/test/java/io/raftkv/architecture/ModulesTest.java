@@ -47,7 +47,12 @@ final class ModulesTest {
           Map.entry(
               "client.cli",
               Set.of("bolt", "client", "formats", "protocol.etcd", "terminal", "time", "trust")),
-          Map.entry("embedded", Set.of("application", "client")),
+          Map.entry("client.shedlock", Set.of("client")),
+          Map.entry("client.integration", Set.of("client")),
+          Map.entry("member", Set.of("client", "protocol")),
+          Map.entry("member.aws", Set.of()),
+          Map.entry("member.spring", Set.of("client.spring", "member")),
+          Map.entry("embedded", Set.of("application", "client", "member", "member.aws")),
           Map.entry("testkit", Set.of("application")),
           Map.entry("history", Set.of("domain")),
           Map.entry("bootstrap.access", Set.of("application")),
@@ -132,7 +137,7 @@ final class ModulesTest {
     String loader =
         Files.readString(
             House.ROOT.resolve(
-                "bootstrap/embedded/src/main/java/io/raftkv/embedded/ServerLoader.java"));
+                "bootstrap/embedded/src/main/java/io/raftkv/embedded/TestServer.java"));
     assertTrue(loader.contains("\"io.raftkv.application.port.\""));
     for (ModuleDescriptor module : House.descriptors().values()) {
       for (ModuleDescriptor.Exports exports : module.exports()) {

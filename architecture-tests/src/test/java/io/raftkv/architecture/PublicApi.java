@@ -49,7 +49,8 @@ final class PublicApi {
   /** The modules whose exported packages are public. Of application, only two parts are. */
   private static final Pattern MODULES =
       Pattern.compile(
-          "io\\.raftkv\\.(client(\\.spring|\\.testing)?|protocol.*|application|testkit|embedded)");
+          "io\\.raftkv\\.(client(\\.(spring|testing|shedlock|integration))?|protocol.*|application"
+              + "|testkit|embedded|member.*)");
 
   private static final Pattern USE_CASES =
       Pattern.compile("io\\.raftkv\\.application\\.(?!(api|port)\\b).*");

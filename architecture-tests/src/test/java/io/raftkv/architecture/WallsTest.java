@@ -149,7 +149,12 @@ final class WallsTest {
     onlyOneUses("io.raftkv.bootstrap.access..", "com.auth0..", "io.github.bucket4j..");
     onlyOneUses("io.raftkv.adapters.storage.codec..", "io.airlift..");
     onlyOneUses("io.raftkv.terminal..", "me.tongfei..");
-    onlyOneUses("io.raftkv.client.spring..", "org.springframework..");
+    onlyOneUses("io.raftkv.client.shedlock..", "net.javacrumbs..");
+    onlyTheseUse(
+        "org.springframework..",
+        "io.raftkv.client.spring..",
+        "io.raftkv.client.integration..",
+        "io.raftkv.member.spring..");
     onlyOneUses("io.raftkv.bootstrap.tls..", "nl.altindag..");
   }
 
@@ -169,7 +174,8 @@ final class WallsTest {
         "io.micrometer..",
         "io.raftkv.bootstrap..",
         "io.raftkv.client.micrometer..",
-        "io.raftkv.client.spring..");
+        "io.raftkv.client.spring..",
+        "io.raftkv.member..");
     onlyTheseUse(
         "org.bouncycastle..",
         access,
@@ -224,6 +230,7 @@ final class WallsTest {
             "io.raftkv.bootstrap..",
             "io.raftkv.client..",
             "io.raftkv.embedded..",
+            "io.raftkv.member..",
             "io.raftkv.history..",
             "io.raftkv.testkit..",
             "io.raftkv.benchmarks..") // benchmarks create the folders that they measure
@@ -423,6 +430,8 @@ final class WallsTest {
             "io.raftkv.bootstrap.node.TaskThreads",
             "io.raftkv.bootstrap.wiring.MachineModule",
             "io.raftkv.bootstrap.time.SystemScheduler", // end when idle
+            "io.raftkv.adapters.grpc.server.LocalServer",
+            "io.raftkv.member.(MemberThreads|RaftKvMember)",
             "io.raftkv.client.ClientThreads",
             "io.raftkv.client.spring.ImportRefresher", // ends with the application
             "io.raftkv.client.testing.FakeRaftKv",
