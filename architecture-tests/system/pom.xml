@@ -61,6 +61,7 @@
       <id>tests</id>
       <activation><property><name>maven.test.skip</name><value>!true</value></property></activation>
       <dependencies>
+        <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-member</artifactId><scope>test</scope></dependency>
         <!-- The S3 server for tests of backups. -->
         <dependency><groupId>io.github.robothy</groupId><artifactId>local-s3-rest</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId><scope>test</scope></dependency>
@@ -83,9 +84,13 @@
       <id>rest</id>
       <activation><property><name>raftkv.rest</name></property></activation>
       <dependencies>
-        <!-- Only for the order: the clusters of that module's slow tests must not run beside these. -->
+        <!-- Only for the order: the clusters of those modules' slow tests must not run beside these. -->
         <dependency>
           <groupId>io.raftkv</groupId><artifactId>raftkv-embedded</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+          <groupId>io.raftkv</groupId><artifactId>raftkv-member-spring-boot-starter</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
           <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
         </dependency>
       </dependencies>

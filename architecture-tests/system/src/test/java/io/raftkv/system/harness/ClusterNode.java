@@ -50,6 +50,7 @@ public final class ClusterNode implements AutoCloseable {
   private final Path folder;
   private final Path log;
   private boolean inProcess;
+  private boolean isInProgram;
   private volatile NodeClient client;
   private List<String> flags = List.of();
   private volatile @Nullable Process process;
@@ -116,6 +117,11 @@ public final class ClusterNode implements AutoCloseable {
     inProcess = here;
   }
 
+  /** Makes the node a member inside a {@link MemberHost} from its next start on. */
+  public void runInProgram() {
+    isInProgram = true;
+  }
+
   /** Returns the address for clients of etcd, {@code host:port}. */
   public String etcdAddress() {
     return addresses.host() + ":" + etcdPort;
@@ -145,7 +151,10 @@ public final class ClusterNode implements AutoCloseable {
       return;
     }
     command.addAll(
-        0, Distribution.serverOf(distribution, "-Xmx256m")); // three nodes share a machine
+        0,
+        isInProgram
+            ? MemberHost.command()
+            : Distribution.serverOf(distribution, "-Xmx256m")); // three nodes share a machine
     command.addAll(0, addresses.prefix());
     note("start " + String.join(" ", command));
     ProcessBuilder builder =
