@@ -119,14 +119,16 @@ public final class MembershipChanger {
 
   /**
    * Gives up a leadership that has not begun to serve. Such a leader cannot name a successor, so
-   * the others elect one. Returns null if this node is no such leader.
+   * the others elect one. Returns whether this node was such a leader.
    */
-  @Nullable AdminResult resignIfUnready() {
+  boolean resignIfUnready() {
     ReplicaInfo info = current.info();
     Replica replica = current.get();
-    return info == null || replica == null || !info.leads() || info.leaderReady()
-        ? null
-        : replica.transfer(null, TRANSFER_TIMEOUT).join();
+    if (info == null || replica == null || !info.leads() || info.leaderReady()) {
+      return false;
+    }
+    replica.resign();
+    return true;
   }
 
   /** Returns whether a change is under way. Does not block. */

@@ -160,11 +160,12 @@ public final class MembershipClient {
           Duration.ZERO,
           () -> {
             // Not sent to the leader, which may be another node by now.
-            ChangeReply made = membership.make(ChangeKind.STEP_DOWN, "", "");
-            Object reply = made == null ? membership.resignIfUnready() : made;
+            ChangeReply reply = membership.make(ChangeKind.STEP_DOWN, "", "");
             if (reply != null) {
               LOG.warn(
                   "tried to transfer the leadership to another node, because {}: {}", why, reply);
+            } else if (membership.resignIfUnready()) {
+              LOG.warn("resigned as the leader before it began to serve, because {}", why);
             }
           });
     }

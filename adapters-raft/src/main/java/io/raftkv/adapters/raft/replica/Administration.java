@@ -80,12 +80,9 @@ final class Administration {
         : 0;
   }
 
-  /**
-   * Transfers the leadership to the member, or gives it up if that is null. Completes when that has
-   * succeeded or failed.
-   */
+  /** Transfers the leadership to the member. Completes when that has succeeded or failed. */
   CompletableFuture<AdminResult> transfer(
-      RaftServer.Division replica, @Nullable String nodeId, Duration timeout) {
+      RaftServer.Division replica, String nodeId, Duration timeout) {
     CompletableFuture<AdminResult> result =
         request(
             () ->
@@ -95,7 +92,7 @@ final class Administration {
                         server.getId(),
                         replica.getMemberId().getGroupId(),
                         callIds.incrementAndGet(),
-                        nodeId == null ? null : RaftPeerId.valueOf(nodeId),
+                        RaftPeerId.valueOf(nodeId),
                         timeout.toMillis())));
     return result.whenComplete(
         (outcome, _) -> {

@@ -390,6 +390,14 @@ public final class Replica implements Closeable {
     }
   }
 
+  /** Works as {@link Elections#resign}. */
+  public void resign() {
+    RaftServer.Division open = division;
+    if (open != null) {
+      Elections.resign(open);
+    }
+  }
+
   /** Returns the term of this replica, which votes in no earlier one; -1 without a group. */
   public long term() {
     RaftServer.Division open = division;
@@ -472,7 +480,7 @@ public final class Replica implements Closeable {
   }
 
   /** Works as {@link Administration#transfer}. */
-  public CompletableFuture<AdminResult> transfer(@Nullable String nodeId, Duration timeout) {
+  public CompletableFuture<AdminResult> transfer(String nodeId, Duration timeout) {
     RaftServer.Division open = division;
     return open == null
         ? CompletableFuture.completedFuture(new AdminResult.NotLeader())

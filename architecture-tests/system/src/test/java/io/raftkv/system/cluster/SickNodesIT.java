@@ -80,6 +80,28 @@ final class SickNodesIT {
     }
   }
 
+  /** Such a leader resigns before it serves, and its timer then ends before those of the others. */
+  @Test
+  void aSlowNodeThatHasWonAnElectionLeavesTheNextToTheOthers() throws Exception {
+    ClusterProcesses cluster = startThree();
+    ClusterNode leader = cluster.awaitLeader();
+    ClusterNode slow = cluster.without(leader).getFirst();
+    int before = slow.log().length();
+    diskOf(slow).slowDown(Duration.ofMillis(800));
+    String target = "{\"target_node_id\":\"" + slow.name() + "\"}";
+    var _ = leader.client().post("/cluster/leadership/transfer", target);
+    Await.until(AGREEMENT, "it resigns", () -> slow.log().contains("resigned as the leader"));
+
+    List<ClusterNode> others = cluster.without(slow);
+    Await.until(AGREEMENT, "another node leads", () -> others.contains(cluster.leaderNow()));
+
+    String won = slow.name() + " leads in term";
+    assertEquals(
+        1,
+        slow.log().substring(before).lines().filter(line -> line.contains(won)).count(),
+        slow::logTail);
+  }
+
   @Test
   void membersRecoverFromAFailedSyncAndExitIfAllSyncsFail() throws Exception {
     ClusterProcesses cluster = startThree();

@@ -3,6 +3,7 @@ package org.apache.ratis.server.impl;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.LeaderState.StepDownReason;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.LifeCycle;
 
@@ -96,6 +97,18 @@ public final class Elections {
         server.changeToCandidate(false);
       }
     }
+  }
+
+  /**
+   * Makes a leader step down without a successor, and leave the next election to the others. Ratis
+   * waits only after this reason. Otherwise the former leader's timer would end first, and it would
+   * win again each time. Does not block.
+   */
+  public static void resign(RaftServer.Division division) {
+    ((RaftServerImpl) division)
+        .getRole()
+        .getLeaderState()
+        .ifPresent(leader -> leader.submitStepDownEvent(StepDownReason.LOST_MAJORITY_HEARTBEATS));
   }
 
   /** Returns how long ago a follower heard from the leader that it knows; else 0. Takes no lock. */
