@@ -156,6 +156,7 @@
 #performance:
 #  read_timeout: 10s
 #  write_timeout: 10s
+#  memory_budget: 0
 #  max_request_size: 1048576
 #  max_key_size: 4096
 #  max_connections: 10000
