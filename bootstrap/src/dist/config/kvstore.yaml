@@ -102,7 +102,7 @@
 #                                  # nodes; in a list, the first signs and all verify
 #  token_expiry: 1h0m0s
 #  bcrypt_cost: 10
-#  admin_key: ""                   # only used at the first start, like the password
+#  admin_key: ""                   # like the password, used whenever the store has no admin
 #  admin_password: ""              # if "", the password is admin and works on this machine only
 #  reset_admin: false              # true for one start sets the password of admin to the one above
 #  allow_anonymous: false          # true: requests without credentials are served too, while clients get theirs

@@ -72,7 +72,8 @@ public final class Settings {
           "wal.batch_bytes",
           SettingType.size(1, 64L << 20),
           "1048576",
-          "the largest size of one log entry, in bytes");
+          "the size up to which writes share one log entry, in bytes, and in a shard at most 512"
+              + " KiB; a larger write gets an entry of its own");
 
   public static final Setting<Duration> WAL_BATCH_WAIT_TIME =
       TABLE.own(
@@ -104,7 +105,10 @@ public final class Settings {
 
   public static final Setting<Boolean> CACHE_ENABLED =
       TABLE.own(
-          "cache.enabled", SettingType.BOOL, "true", "cache the results of reads of single keys");
+          "cache.enabled",
+          SettingType.BOOL,
+          "true",
+          "cache the results of reads of single keys, except those in shards");
 
   public static final Setting<Long> CACHE_MAX_SIZE =
       TABLE.own(
@@ -185,9 +189,8 @@ public final class Settings {
           SettingType.size(0, 1L << 50).orAuto(),
           SettingType.AUTO,
           "keeps values of 1 KiB and more on disk, and limits all keys and values to so many bytes;"
-              + " 0 keeps all values in memory; auto means a quarter of the room on the disk, at most"
-              + " 20 GiB, for a new folder that joins a cluster or has no storage.quota_bytes, and"
-              + " for a folder that has had values on disk, and else 0");
+              + " 0 keeps all values in memory; auto usually means a quarter of the room on the disk,"
+              + " at most 20 GiB; see docs/limits.md#disk");
 
   public static final Setting<Duration> ERASE_INTERVAL =
       TABLE.shared(
@@ -320,15 +323,15 @@ public final class Settings {
           Scope.NODE,
           "auth.admin_key",
           SettingType.TOKEN,
-          "an API key for the first user, admin; ignored once there are users");
+          "an API key for the user admin, who is created whenever the store has no admin");
 
   public static final Setting<String> ADMIN_PASSWORD =
       TABLE.secret(
           Scope.NODE,
           "auth.admin_password",
           SettingType.TEXT,
-          "the password of the first user, admin; ignored once there are users, except with"
-              + " auth.reset_admin");
+          "the password of the user admin, who is created whenever the store has no admin; see"
+              + " also auth.reset_admin");
 
   public static final Setting<Boolean> RESET_ADMIN =
       TABLE.own(
