@@ -64,9 +64,8 @@ final class ClusterRecipesIT {
       assertValue(page, 3, "a", "1");
 
       site.close();
-      String dryRun = Recipe.of("cluster.md").getLast().command();
-      page.runNext(true);
-      page.prepare(dryRun.replace("--dry-run", "") + "; rm -r n1 n2");
+      // As backup.md says for nodes without raft.initial_cluster.
+      page.prepare("raftkv recover --force-new-cluster n3; rm -r n1 n2");
       site.serve(page, node(3) + " --raft.bootstrap");
       site.serve(page, node(1) + " --raft.join-addr=http://127.0.0.1:8083");
       assertValue(page, 1, "a", "1");
