@@ -111,46 +111,48 @@
     <!-- Libraries. Versions are the newest stable ones on Maven Central, unless a comment gives a reason. -->
     <archunit.version>1.5.1</archunit.version>
     <ayza.version>10.1.2</ayza.version>
-    <axe-core.version>4.11.1</axe-core.version>
+    <axe-core.version>4.14.1</axe-core.version>
     <aws.version>2.59.7</aws.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <bucket4j.version>8.21.0</bucket4j.version>
-    <aircompressor.version>3.8</aircompressor.version>
+    <bucket4j.version>8.24.0</bucket4j.version>
+    <aircompressor.version>3.18</aircompressor.version>
     <caffeine.version>3.3.1</caffeine.version>
-    <dagger.version>2.60.1</dagger.version>
+    <dagger.version>2.61</dagger.version>
     <grpc.version>1.86.0</grpc.version>
     <gson.version>2.15.0</gson.version>
     <helm-java.version>0.0.21</helm-java.version>
     <jackson.version>2.23.1</jackson.version>
-    <jagged.version>0.4.0</jagged.version>
+    <jagged.version>1.0.0</jagged.version>
     <java-jwt.version>4.6.2</java-jwt.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <!-- 3.6.2 does not read Undertow's automatic module and cannot reach its message interfaces. -->
-    <jboss-logging.version>3.5.3.Final</jboss-logging.version>
+    <jboss-logging.version>3.6.3.Final</jboss-logging.version>
     <jetcd.version>0.8.7</jetcd.version>
-    <!-- The release line for which progressbar is made. Maven Central lacks the parent POM of its later versions. -->
-    <jline.version>3.30.0</jline.version>
+    <!-- The release line for which progressbar is made. -->
+    <jline.version>3.30.17</jline.version>
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
     <!-- The project uses JUnit 5, not 6. -->
     <junit.version>5.14.4</junit.version>
     <kubernetes-model.version>8.0.0</kubernetes-model.version>
     <lincheck.version>3.7</lincheck.version>
-    <local-s3.version>1.20</local-s3.version>
+    <local-s3.version>2.4</local-s3.version>
     <log4j.version>2.26.1</log4j.version>
-    <micrometer.version>1.18.0</micrometer.version>
-    <mockito.version>5.24.0</mockito.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <mockito.version>5.25.0</mockito.version>
     <picocli.version>4.7.7</picocli.version>
     <netty.version>4.2.22.Final</netty.version>
     <progressbar.version>0.10.2</progressbar.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
+    <!-- The version that Ratis is made for. -->
     <ratis.thirdparty.version>1.1.0</ratis.thirdparty.version>
-    <selenium.version>4.54.0</selenium.version>
+    <selenium.version>4.55.0</selenium.version>
     <!-- The oldest versions that the adapters support. -->
     <shedlock.version>6.6.1</shedlock.version>
     <spring-integration.version>6.5.5</spring-integration.version>
     <slf4j.version>2.0.20</slf4j.version>
+    <!-- The version that Undertow's jboss-threads is made for. -->
     <smallrye.version>2.14.0</smallrye.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
     <snakeyaml.version>2.7</snakeyaml.version>
@@ -162,10 +164,10 @@
     <xnio.version>3.8.17.Final</xnio.version>
 
     <!-- Static checks. -->
-    <error-prone.version>2.52.0</error-prone.version>
-    <nullaway.version>0.14.3</nullaway.version>
-    <!-- Later versions fail with Spotless 3.11.0. -->
-    <google-java-format.version>1.35.0</google-java-format.version>
+    <error-prone.version>2.54.0</error-prone.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <!-- Later versions fail with Spotless 3.12.0. -->
+    <google-java-format.version>1.36.1</google-java-format.version>
   </properties>
 
   <dependencyManagement>
@@ -333,8 +335,10 @@
   <build>
     <pluginManagement>
       <plugins>
-        <!-- 5.x needs Maven 3.9. -->
-        <plugin><groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>3.10.3</version></plugin>
+        <plugin><groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>5.1.14</version>
+          <!-- The folders of the .proto files would become packages of the module. -->
+          <configuration><embedSourcesInClassOutputs>false</embedSourcesInClassOutputs></configuration>
+        </plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version>
           <executions>
@@ -362,8 +366,8 @@
         </plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
-        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
+        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.8.1</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.7.0</version>
           <configuration>
             <argLine>@{coverage.jvm} ${brief.jvm} ${mocks.jvm}</argLine>
             <!-- Many tests provoke errors that the product logs. The output is in target/surefire-reports. -->
@@ -375,7 +379,7 @@
             <systemPropertyVariables><junit.jupiter.execution.timeout.default>180s</junit.jupiter.execution.timeout.default><junit.jupiter.execution.timeout.thread.mode.default>SEPARATE_THREAD</junit.jupiter.execution.timeout.thread.mode.default></systemPropertyVariables>
           </configuration>
         </plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>3.6.1</version>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>3.7.0</version>
           <configuration>
             <argLine>@{coverage.jvm} ${brief.jvm}</argLine>
             <systemPropertyVariables><junit.jupiter.execution.timeout.default>300s</junit.jupiter.execution.timeout.default></systemPropertyVariables>
@@ -414,9 +418,9 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <dependencies>
-          <dependency><groupId>org.codehaus.mojo</groupId><artifactId>extra-enforcer-rules</artifactId><version>1.12.1</version></dependency>
+          <dependency><groupId>org.codehaus.mojo</groupId><artifactId>extra-enforcer-rules</artifactId><version>1.14.0</version></dependency>
         </dependencies>
         <executions>
           <!--
@@ -429,7 +433,7 @@
             <goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
-                <requireMavenVersion><version>[3.8,)</version></requireMavenVersion>
+                <requireMavenVersion><version>[3.10,)</version></requireMavenVersion>
                 <evaluateBeanshell>
                   <condition><![CDATA[
                     import java.io.File;
@@ -516,7 +520,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.2.0</version>
+        <version>3.3.0</version>
         <executions>
           <execution>
             <id>find-jdk</id>
@@ -660,7 +664,7 @@
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
-            <version>3.11.0</version>
+            <version>3.12.0</version>
             <configuration>
               <java>
                 <includes><include>src/*/java*/**/*.java</include><include>src/run/*.java</include><include>src/train/*.java</include></includes>
@@ -684,7 +688,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
+            <version>3.5.0</version>
             <executions><execution><goals><goal>jar-no-fork</goal></goals></execution></executions>
           </plugin>
           <plugin>
@@ -724,7 +728,7 @@
           <plugin>
             <groupId>org.jacoco</groupId>
             <artifactId>jacoco-maven-plugin</artifactId>
-            <version>0.8.15</version>
+            <version>0.8.16</version>
             <executions>
               <execution><id>agent</id><goals><goal>prepare-agent</goal></goals><configuration><propertyName>coverage.jvm</propertyName></configuration></execution>
               <execution><id>report</id><phase>verify</phase><goals><goal>report</goal></goals></execution>

@@ -68,7 +68,7 @@
     </dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
     <dependency>
-      <groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp</artifactId><version>0.27.0</version><scope>test</scope>
+      <groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp</artifactId><version>1.1.0</version><scope>test</scope>
       <!-- Only its reports need JAXB, and gRPC already brings Guava. -->
       <exclusions>
         <exclusion><groupId>com.google.guava</groupId><artifactId>*</artifactId></exclusion>

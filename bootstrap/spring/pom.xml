@@ -21,7 +21,7 @@
     <!-- The health indicators of Spring Boot 3 and 4. -->
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-actuator</artifactId><version>${spring-boot.version}</version><scope>provided</scope></dependency>
     <dependency>
-      <groupId>org.springframework.boot</groupId><artifactId>spring-boot-health</artifactId><version>4.2.0</version><scope>provided</scope>
+      <groupId>org.springframework.boot</groupId><artifactId>spring-boot-health</artifactId><version>4.2.1</version><scope>provided</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><scope>provided</scope></dependency>

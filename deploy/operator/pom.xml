@@ -12,9 +12,9 @@
 
   <properties>
     <tests.jit>${slow.jit}</tests.jit>
-    <operator-sdk.version>5.3.2</operator-sdk.version>
+    <operator-sdk.version>5.5.0</operator-sdk.version>
     <!-- The version that the Java Operator SDK is made for. -->
-    <kubernetes-client.version>7.6.1</kubernetes-client.version>
+    <kubernetes-client.version>7.8.0</kubernetes-client.version>
     <!-- The parent manages a few of the client's models, which must have the client's version here. -->
     <kubernetes-model.version>${kubernetes-client.version}</kubernetes-model.version>
   </properties>

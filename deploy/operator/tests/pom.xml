@@ -12,7 +12,7 @@
 
   <properties>
     <!-- The version of the Kubernetes client that the operator uses. -->
-    <kubernetes-model.version>7.6.1</kubernetes-model.version>
+    <kubernetes-model.version>7.8.0</kubernetes-model.version>
     <!-- The distributions that play the images raftkv and raftkv-operator. -->
     <raftkv.server.dist>${maven.multiModuleProjectDirectory}/bootstrap/target/dist/raftkv-${project.version}</raftkv.server.dist>
     <raftkv.operator.dist>${maven.multiModuleProjectDirectory}/deploy/operator/target/dist/raftkv-operator-${project.version}</raftkv.operator.dist>

@@ -21,12 +21,16 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.tools.Diagnostic;
+import javax.tools.DiagnosticCollector;
 import javax.tools.JavaCompiler;
+import javax.tools.JavaFileObject;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
@@ -74,6 +78,8 @@ final class LintTest {
   private static final Pattern FORMATTED = Pattern.compile(".*/src/([^/]+/java[^/]*|run|train)/.*");
 
   private static final Pattern RELEASE = Pattern.compile("<maven.compiler.release>(\\d+)<");
+
+  private static final Pattern CHECK = Pattern.compile("\\[(\\w+)]");
 
   /** The sources of a module that are written for one release of Java. */
   private record Unit(Path module, String release) {}
@@ -153,10 +159,22 @@ final class LintTest {
             .toList();
     JavaCompiler compiler = new ErrorProneJavaCompiler(CHECKS);
     StringWriter output = new StringWriter();
+    DiagnosticCollector<JavaFileObject> found = new DiagnosticCollector<>();
     try (var files = compiler.getStandardFileManager(null, null, UTF_8)) {
       var units = files.getJavaFileObjectsFromPaths(sources);
-      boolean passed = compiler.getTask(output, files, null, options, null, units).call();
+      boolean passed = compiler.getTask(output, files, found, options, null, units).call();
+      List<String> older = Files.readAllLines(House.ROOT.resolve(".mvn/older-than-checks.txt"));
+      found.getDiagnostics().stream()
+          .filter(finding -> !older.contains(checkAndFile(finding)))
+          .forEach(finding -> output.append(finding + "\n"));
       return passed ? output.toString() : "failed: " + output;
     }
+  }
+
+  private static String checkAndFile(Diagnostic<? extends JavaFileObject> finding) {
+    Matcher check = CHECK.matcher(finding.getMessage(Locale.ROOT));
+    return check.lookingAt() && finding.getSource() != null
+        ? check.group(1) + " " + House.ROOT.relativize(Path.of(finding.getSource().toUri()))
+        : "";
   }
 }

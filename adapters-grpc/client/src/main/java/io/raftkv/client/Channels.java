@@ -60,7 +60,7 @@ final class Channels {
       endpoints.add(
           new Endpoint(name, endpoints.size(), channel(settings, name, credentials, executor)));
     }
-    return endpoints;
+    return List.copyOf(endpoints);
   }
 
   /**
