@@ -144,7 +144,7 @@
     <netty.version>4.2.22.Final</netty.version>
     <progressbar.version>0.10.2</progressbar.version>
     <protobuf.version>4.37.1</protobuf.version>
-    <ratis.version>3.3.0</ratis.version>
+    <ratis.version>3.3.1</ratis.version>
     <!-- The version that Ratis is made for. -->
     <ratis.thirdparty.version>1.1.0</ratis.thirdparty.version>
     <selenium.version>4.55.0</selenium.version>

@@ -103,6 +103,8 @@ final class PatchRatis {
     redirect(server, "notifyTruncatedLogEntry", "ServerState.truncate", members);
     String store = "writeRaftConfiguration";
     redirect(IMPL + "ServerState", store, "RaftStorageImpl." + store, members);
+    String first = "RaftStorageImpl.writeBootstrapConfiguration";
+    redirect(IMPL + "ServerState", "initialize", first, members);
 
     clear(ACC_PRIVATE, IMPL + "LeaderStateImpl", "updateCommit", "updateSenders", "currentTerm");
     clear(ACC_PRIVATE, IMPL + "RaftServerImpl", "lifeCycle", "serverExecutor", "clientExecutor");
@@ -153,7 +155,7 @@ final class PatchRatis {
     redirect(worker, "run", "DataBlockingQueue.poll", workers);
     redirect(worker, "run", "SegmentedRaftLog$Task.failed", workers);
     redirect(worker, "close", "ConcurrentUtils.shutdownAndWait", workers);
-    clear(ACC_PRIVATE, worker, "queue", "server", "workerThreadExecutor");
+    clear(ACC_PRIVATE, worker, "server", "workerThreadExecutor");
   }
 
   private void patchEntries() {

@@ -592,18 +592,6 @@ final class FollowerAppender extends LogAppenderBase {
     return Math.max(reply.getMatchIndex(), Math.min(committed, getFollower().getNextIndex() - 1));
   }
 
-  /** Spares a follower whose snapshot ends just before the log. Ratis would notify it for ever. */
-  @Override
-  public boolean shouldInstallSnapshot(boolean hasSnapshot) {
-    FollowerInfo follower = getFollower();
-    long next = follower.getNextIndex();
-    boolean logFollowsSnapshot =
-        follower.hasAttemptedToInstallSnapshot()
-            && next == follower.getSnapshotIndex() + 1
-            && next == getRaftLog().getStartIndex();
-    return !logFollowsSnapshot && super.shouldInstallSnapshot(hasSnapshot);
-  }
-
   /**
    * Notes that the follower has the log up to the index, and returns whether that is new. The
    * caller holds the lock.

@@ -1,6 +1,7 @@
 package io.raftkv.adapters.raft.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyLong;
 import static org.mockito.Mockito.never;
@@ -55,6 +56,16 @@ final class FollowerMembersTest extends ReplicaTestCase {
           send(append(2).setPreviousLog(TermIndex.valueOf(1, 0).toProto()).addEntries(entry)));
 
       assertEquals(expected, divisionOf(replica).getRaftConf().getLogEntryIndex(), name);
+    }
+  }
+
+  /** A replica that has lost its list of members would take that file for the present list. */
+  @Test
+  void theFirstMembersGetNoFileOfTheirOwn() throws Exception {
+    try (Replica replica = create(Duration.ofHours(1))) {
+      Path log = divisionOf(replica).getRaftStorage().getStorageDir().getCurrentDir().toPath();
+      assertEquals(2, divisionOf(replica).getRaftConf().getCurrentPeers().size());
+      assertFalse(Files.exists(log.resolve("raft-meta.bootstrap")));
     }
   }
 

@@ -9,6 +9,7 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -112,9 +113,9 @@ public final class Configurations {
   }
 
   /**
-   * Stores an applied change of members, and reports an error as a failure of the log. Ratis would
-   * go on, and a restart after the purge of the entry would bring back the former members. A notice
-   * of a snapshot stores members too, on another thread and through the same temporary file.
+   * Stores an applied change of members, and reports an error as a failure of the log, so that the
+   * replica is opened again. A notice of a snapshot stores members too, on another thread and
+   * through the same temporary file.
    */
   static void writeRaftConfiguration(
       RaftStorageImpl storage, LogEntryProto entry, ServerState state) {
@@ -129,6 +130,13 @@ public final class Configurations {
       state.server.getStateMachine().event().notifyLogFailed(e, entry);
     }
   }
+
+  /**
+   * Stores nothing, since each start gets the first members from the node's identity. With a file
+   * that outlasts them, a replica that has lost its list would take them for the present members.
+   */
+  static void writeBootstrapConfiguration(
+      RaftStorageImpl storage, RaftConfiguration first, ServerState state) {}
 
   /**
    * Does nothing, since the lists of the replaced entries are gone already. Ratis would drop those

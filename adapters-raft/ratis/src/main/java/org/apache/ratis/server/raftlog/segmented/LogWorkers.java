@@ -5,7 +5,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.apache.ratis.server.impl.GroupThreads;
-import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.ConcurrentUtils;
 import org.apache.ratis.util.DataBlockingQueue;
 import org.apache.ratis.util.TimeDuration;
@@ -82,10 +81,7 @@ final class LogWorkers {
     task.failed(error);
   }
 
-  /**
-   * Wakes a worker that has been told to end, and waits for it. An idle worker would notice its end
-   * only after a second. An interrupt is no alternative, since it closes a file that is in use.
-   */
+  /** Waits for a worker that has been told to end, unless this thread is the worker. */
   static void shutdownAndWait(
       TimeDuration timeout,
       ExecutorService thread,
@@ -95,7 +91,6 @@ final class LogWorkers {
       thread.shutdown(); // a leader closes its log on this thread when a write fails
       return;
     }
-    var _ = worker.queue.offer(new WakeUp()); // a worker with a full queue is awake
     ConcurrentUtils.shutdownAndWait(timeout, thread, onTimeout);
   }
 
@@ -103,16 +98,6 @@ final class LogWorkers {
   private static final class Idle extends Error {
     Idle() {
       super(null, null, false, false);
-    }
-  }
-
-  private static final class WakeUp extends SegmentedRaftLog.Task {
-    @Override
-    void execute() {}
-
-    @Override
-    long getEndIndex() {
-      return RaftLog.INVALID_LOG_INDEX;
     }
   }
 }
