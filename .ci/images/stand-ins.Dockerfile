@@ -10,7 +10,7 @@ RUN apt-get update -qq && apt-get install -y -qq --no-install-recommends locales
  && printf '#!/bin/sh\nexec "$@"\n' >/__cacert_entrypoint.sh && chmod 755 /__cacert_entrypoint.sh
 ENTRYPOINT ["/__cacert_entrypoint.sh"]
 
-FROM temurin AS maven-3.9-eclipse-temurin-25
+FROM temurin AS maven-3.10-eclipse-temurin-25
 COPY jdk /opt/java/openjdk
 COPY maven /usr/share/maven
 RUN ln -s /usr/share/maven/bin/mvn /usr/bin/mvn && cp /__cacert_entrypoint.sh /usr/local/bin/mvn-entrypoint.sh
@@ -23,7 +23,7 @@ CMD ["mvn"]
 FROM temurin AS eclipse-temurin-25-jre
 COPY jre /opt/java/openjdk
 
-FROM debian:trixie-slim AS golang-1.26-trixie
+FROM debian:trixie-slim AS golang-1.27-trixie
 COPY go /usr/local/go
 ENV GOTOOLCHAIN=local GOPATH=/go
 ENV PATH=$GOPATH/bin:/usr/local/go/bin:$PATH

@@ -37,9 +37,11 @@ jobs:
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: "25"}
       - uses: actions/setup-go@v7
-        with: {go-version: stable, cache: false}
+        with: {go-version: "1.27", cache: false}
       - uses: actions/setup-node@v7
-        with: {node-version: "22"}
+        with: {node-version: "26"}
+      - uses: actions/setup-python@v6
+        with: {python-version: "3.15"}
       - uses: mamba-org/setup-micromamba@v2
         with: {init-shell: none}
       - name: Run the checks
@@ -65,8 +67,8 @@ jobs:
         with:
           distribution: temurin
           java-version: ${{ matrix.java }}
-      - run: .ci/first-command "$JAVA_HOME"
-      - run: mvn -B -ntp verify
+      - run: PATH=$(.ci/maven):$PATH .ci/first-command "$JAVA_HOME"
+      - run: PATH=$(.ci/maven):$PATH mvn -B -ntp verify
 
   # Each machine builds its own images, since the build runs the server for the AOT caches.
   images:
@@ -117,7 +119,7 @@ jobs:
       - name: Check the tag, and name the images
         run: .ci/tag >>"$GITHUB_ENV"
       - name: Build the files
-        run: make release
+        run: PATH=$(.ci/maven):$PATH make release
       - name: Publish the images and the chart
         run: |
           docker login "$REGISTRY" --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"

@@ -19,7 +19,7 @@ class Launcher(subprocess.Popen[str]):
             return response
         raise RuntimeError("the launcher has ended")
 
-    def create(self, cluster: str, count: int) -> list["Node"]:
+    def create(self, cluster: str, count: int) -> list[Node]:
         """Returns the nodes of a new RaftKV cluster, which do not run yet."""
         addresses = self.ask("create", cluster, "raftkv", count).split()
         return [Node(self, cluster, number, pair) for number, pair in enumerate(addresses, 1)]

@@ -3,7 +3,7 @@
 # Runs as a user of its own. The root file system may be read-only if /tmp is in memory. The heap takes 60 % of the
 # container's memory. Data are in /data.
 
-FROM maven:3.9-eclipse-temurin-25 AS build
+FROM maven:3.10-eclipse-temurin-25 AS build
 WORKDIR /src
 COPY . .
 # For --version: --build-arg COMMIT="$(git rev-parse HEAD)"
@@ -13,7 +13,7 @@ RUN --mount=type=cache,target=/root/.m2 mvn -B -ntp -q package -Dmaven.test.skip
 # The base image has its own JDK in /opt/java.
 RUN deploy/docker/install.sh /out
 
-FROM golang:1.26-trixie AS etcd-tools
+FROM golang:1.27-trixie AS etcd-tools
 COPY deploy/docker/etcd-tools.sh /
 RUN /etcd-tools.sh /opt/etcd-tools
 

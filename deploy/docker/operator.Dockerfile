@@ -2,7 +2,7 @@
 # The Kubernetes operator: docker build -f deploy/docker/operator.Dockerfile -t raftkv-operator .
 # Runs as a user of its own. The root file system may be read-only if /tmp is in memory.
 
-FROM maven:3.9-eclipse-temurin-25 AS build
+FROM maven:3.10-eclipse-temurin-25 AS build
 WORKDIR /src
 COPY . .
 RUN --mount=type=cache,target=/root/.m2 mvn -B -ntp -q package -Dmaven.test.skip -pl deploy/operator -am \

@@ -23,7 +23,7 @@ def encode(text: str) -> str:
 
 
 def build(folder: str) -> None:
-    compiler = ["cc", "-O2", "-Wall", "-Wextra", "-Werror"]
+    compiler = ["cc", "-std=gnu23", "-O2", "-Wall", "-Wextra", "-Werror"]
     subprocess.run([*compiler, "-pthread", "-o", f"{folder}/syncs", f"{HERE}/syncs.c"], check=True)
     subprocess.run([*compiler, "-shared", "-fPIC", "-o", f"{folder}/clock.so", f"{HERE}/clock.c", "-ldl"], check=True)
 

@@ -17,6 +17,7 @@ public final class SickMachine {
     String library = orders.resolve("sick-machine.so").toString();
     Shell.expect(
         "cc",
+        "-std=gnu23",
         "-Wall",
         "-Wextra",
         "-Werror",
