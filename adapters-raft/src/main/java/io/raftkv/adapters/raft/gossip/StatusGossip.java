@@ -425,7 +425,7 @@ public final class StatusGossip {
           + " at "
           + identity.address()
           + " belongs to another cluster (raft.initial_cluster must be the same on all nodes,"
-          + " and their data must belong to the same cluster)";
+          + " and their data must be of one cluster; a node keeps its first list until a wipe)";
     }
     if (caller.isForeign()) {
       return OTHER_CLUSTER
