@@ -125,7 +125,6 @@
     <jagged.version>1.0.0</jagged.version>
     <java-jwt.version>4.6.2</java-jwt.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <!-- 3.6.2 does not read Undertow's automatic module and cannot reach its message interfaces. -->
     <jboss-logging.version>3.6.3.Final</jboss-logging.version>
     <jetcd.version>0.8.7</jetcd.version>
     <!-- The release line for which progressbar is made. -->
