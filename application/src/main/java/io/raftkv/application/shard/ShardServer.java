@@ -1,6 +1,7 @@
 package io.raftkv.application.shard;
 
 import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.application.group.Group;
@@ -18,6 +19,9 @@ import io.raftkv.application.shard.rpc.StatsRequest;
 import io.raftkv.application.shard.watch.RangeFeedServer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the {@link ShardRequest}s of nodes that lack a replica of a shard that this node has. The
@@ -26,6 +30,8 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class ShardServer {
   private static final ShardResponse ABSENT = new ShardResponse.NoReplica();
+  private static final ShardResponse STOPPING =
+      new ShardResponse.Written(new WriteReply.Refused(Refusal.SHUTTING_DOWN));
 
   /** The greatest size of the keys in one response. A message between nodes has 64 MiB at most. */
   private static final long KEY_BYTES_MAX = 60L << 20;
@@ -37,6 +43,12 @@ public final class ShardServer {
   private final RangeFeedServer watches;
   private final PinnedImages images;
 
+  /** The number of writes under way, plus one until {@link #drain} is called. */
+  private final AtomicInteger writes = new AtomicInteger(1);
+
+  private final AtomicBoolean draining = new AtomicBoolean();
+  private final CompletableFuture<@Nullable Void> drained = new CompletableFuture<>();
+
   public ShardServer(LocalReplicas groups, RangeFeedServer watches) {
     this.groups = groups;
     this.watches = watches;
@@ -44,6 +56,53 @@ public final class ShardServer {
   }
 
   public CompletableFuture<ShardResponse> respond(ShardRequest request) {
+    ShardResponse refusal = refusalAtStop(request.body());
+    if (refusal == null) {
+      return dispatch(request);
+    }
+    writes.incrementAndGet();
+    CompletableFuture<ShardResponse> response =
+        draining.get()
+            ? CompletableFuture.completedFuture(refusal)
+            : CompletableFuture.completedFuture(request).thenCompose(this::dispatch);
+    var _ = response.whenComplete((_, _) -> endWrite());
+    return response;
+  }
+
+  /**
+   * Refuses further writes, so that their senders ask another replica. Call this before the groups
+   * close, which would leave the outcomes of open writes unknown.
+   *
+   * @return completes when all open writes have their responses
+   */
+  public CompletableFuture<?> drain() {
+    if (draining.compareAndSet(false, true)) {
+      endWrite();
+    }
+    return drained;
+  }
+
+  private void endWrite() {
+    if (writes.decrementAndGet() == 0) {
+      drained.complete(null);
+    }
+  }
+
+  /** Returns the response of a stopping node to a write; null for any other request. */
+  private static @Nullable ShardResponse refusalAtStop(ShardRequest.Body body) {
+    return switch (body) {
+      case ShardRequest.Execute execute when execute.wanted() instanceof KvRequest.Write<?> write ->
+          refusalAtStop(write);
+      case ShardRequest.Propose _, ShardRequest.PrepareAndRead _ -> STOPPING;
+      default -> null;
+    };
+  }
+
+  private static <R> ShardResponse refusalAtStop(KvRequest.Write<R> write) {
+    return ShardResponse.of(write, write.refused(Refusal.SHUTTING_DOWN));
+  }
+
+  private CompletableFuture<ShardResponse> dispatch(ShardRequest request) {
     Group group = groups.of(request.shard());
     if (group == null
         || !(needsKeys(request.body())

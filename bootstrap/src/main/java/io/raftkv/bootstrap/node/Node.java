@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.node;
 
+import dagger.Lazy;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.application.api.admin.Leadership;
@@ -9,6 +10,7 @@ import io.raftkv.application.health.Readiness;
 import io.raftkv.application.health.Readiness.Phase;
 import io.raftkv.application.port.log.LeaderTerm;
 import io.raftkv.application.port.log.LogStart;
+import io.raftkv.application.shard.ShardServer;
 import io.raftkv.application.shard.host.ReplicaHost;
 import io.raftkv.bootstrap.audit.AuditTrail;
 import io.raftkv.bootstrap.config.Configuration;
@@ -25,6 +27,9 @@ import jakarta.inject.Singleton;
 import java.io.IOException;
 import java.net.BindException;
 import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +41,9 @@ public final class Node implements LocalServer {
 
   /** The time for open requests at a stop, which leaves two of its ten seconds for the log. */
   private static final Duration GRACE = Duration.ofSeconds(8);
+
+  /** The part of that time for the open writes of other nodes, which may lack a quorum. */
+  private static final Duration PEER_GRACE = Duration.ofSeconds(2);
 
   private final Configuration configuration;
   private final AuditTrail audit;
@@ -51,6 +59,7 @@ public final class Node implements LocalServer {
   private final HeapGuard heapGuard;
   private final NodeThreads threads;
   private final ReplicaHost shards;
+  private final Lazy<ShardServer> shardServer;
   private final NodeState status;
   private final Readiness readiness;
   private final NodeMeters meters;
@@ -83,6 +92,7 @@ public final class Node implements LocalServer {
       HeapGuard heapGuard,
       NodeThreads threads,
       ReplicaHost shards,
+      Lazy<ShardServer> shardServer,
       NodeState status,
       Readiness readiness,
       NodeMeters meters,
@@ -103,6 +113,7 @@ public final class Node implements LocalServer {
     this.heapGuard = heapGuard;
     this.threads = threads;
     this.shards = shards;
+    this.shardServer = shardServer;
     this.status = status;
     this.readiness = readiness;
     this.meters = meters;
@@ -297,11 +308,24 @@ public final class Node implements LocalServer {
             "some requests did not end within {}; their connections were closed",
             GoDuration.format(GRACE));
       }
+      drainPeers(Math.min(PEER_GRACE.toNanos(), end - System.nanoTime()));
       tasks.flushArchive();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
     close();
+  }
+
+  /** Waits for the writes that other nodes have sent to this node's shards. */
+  private void drainPeers(long nanos) throws InterruptedException {
+    if (shards.hasNoShards()) {
+      return;
+    }
+    try {
+      var _ = shardServer.get().drain().get(nanos, TimeUnit.NANOSECONDS);
+    } catch (ExecutionException | TimeoutException _) {
+      LOG.warn("some writes of other nodes did not end in time; their outcomes are unknown");
+    }
   }
 
   /**

@@ -29,7 +29,7 @@ public final class ShardClient {
   /** The longest time to wait for one node if another one can answer as well. */
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(1);
 
-  /** The time for which a node that did not respond is tried last. */
+  /** The time for which a node that did not respond, or is stopping, is tried last. */
   private static final Duration BACKOFF = Duration.ofSeconds(3);
 
   /** The refusals that say something about one node, and nothing about its group. */
@@ -216,6 +216,9 @@ public final class ShardClient {
                 if (reply instanceof ShardResponse.NoResponse lost) {
                   silentNanos.put(address, groups.nanoTime());
                   inDoubt = lost.mayBeDone() && writes() ? lost : inDoubt;
+                } else if (reply.refusal() == Refusal.SHUTTING_DOWN) {
+                  // Its connection is about to close, which would leave a write in doubt.
+                  silentNanos.put(address, groups.nanoTime());
                 }
                 return triesNextNode(reply)
                     ? send(

@@ -51,7 +51,7 @@ public final class InMemoryGroups implements LocalReplicas, AutoCloseable {
   private static final long FIRST = 0;
 
   private final ShardClient shardClient;
-  private final ShardServer server;
+  final ShardServer server;
   private final Map<Long, LaggingLog> logs = new ConcurrentHashMap<>();
   private final boolean hasShards;
   private final Map<Long, Group> groups = new ConcurrentHashMap<>();
