@@ -64,7 +64,7 @@ public final class ShardedCluster implements Cluster {
     List<Shard> needing = view.needing(nodeId);
     ChangeReply reply = null;
     if (view.node(nodeId) != null && !needing.isEmpty()) {
-      reply = refusal(nodeId, needing);
+      reply = refusal(nodeId, needing, view.silentHolders(needing.getFirst(), nodeId));
     } else if (view.node(nodeId) != null
         && view.withUnknownVoters().stream()
             .anyMatch(shard -> stats.mayHaveReplica(nodeId, shard))) {
@@ -75,7 +75,7 @@ public final class ShardedCluster implements Cluster {
     return CompletableFuture.completedFuture(Optional.ofNullable(reply));
   }
 
-  private static ChangeReply refusal(String nodeId, List<Shard> needing) {
+  private static ChangeReply refusal(String nodeId, List<Shard> needing, List<String> silent) {
     return new ChangeReply.Refused(
         "holds_shards",
         "shard "
@@ -83,7 +83,12 @@ public final class ShardedCluster implements Cluster {
             + (needing.size() > 1 ? " and " + (needing.size() - 1) + " more" : "")
             + " would have no quorum without "
             + nodeId
-            + "; start the nodes that are down, or move its replicas away first: kvcli shard balance --drain "
+            + (silent.isEmpty()
+                ? "; move"
+                : "; wait until these nodes run and have joined: "
+                    + String.join(", ", silent)
+                    + "; or move")
+            + " its replicas away first: kvcli shard balance --drain "
             + nodeId);
   }
 

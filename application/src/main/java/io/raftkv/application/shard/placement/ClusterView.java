@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -160,6 +161,15 @@ public final class ClusterView {
             shard ->
                 needs(holders(shard), node, this::answers)
                     || needs(shard.replicas().keySet(), node, this::answers))
+        .toList();
+  }
+
+  /** Returns the nodes besides the given one that have or get the shard, but do not answer. */
+  public List<String> silentHolders(Shard shard, String besides) {
+    return Stream.concat(holders(shard).stream(), shard.replicas().keySet().stream())
+        .filter(id -> !id.equals(besides) && !answers(id))
+        .distinct()
+        .sorted()
         .toList();
   }
 

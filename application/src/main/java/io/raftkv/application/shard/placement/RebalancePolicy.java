@@ -88,7 +88,7 @@ public final class RebalancePolicy {
         if (!next.equals(shard.replicas())) {
           changes.add(
               setReplicas(
-                  Kind.REPAIR, shard, next, "to have " + options.replicas() + " working replicas"));
+                  Kind.REPAIR, shard, next, "to have " + next.size() + " working replicas"));
         }
       }
     }

@@ -207,6 +207,9 @@ final class AdminPlannerTest {
     cluster.setReachable("n2", false);
     assertEquals(cluster.map().all(), cluster.clusterView().needing("n1"));
     assertEquals(List.of(), cluster.clusterView().needing("n2"));
+    Shard needy = cluster.map().all().getFirst();
+    assertEquals(List.of("n2"), cluster.clusterView().silentHolders(needy, "n1"));
+    assertEquals(List.of(), cluster.clusterView().silentHolders(needy, "n2"));
     cluster.execute(planner -> planner.drain("n1"));
     assertEquals(List.of(), cluster.clusterView().needing("n1"));
   }

@@ -60,6 +60,8 @@ final class ShardMaintenanceIT {
         CHANGE,
         "the removal is refused",
         () -> other.post("/cluster/remove", node).body().contains("holds_shards"));
+    String advice = other.post("/cluster/remove", node).body();
+    assertTrue(advice.contains("without " + holder.name() + "; move its replicas away"), advice);
     Await.until(
         CHANGE,
         "the node is empty",
