@@ -260,7 +260,8 @@ public final class ReplicaEventHandler implements ReplicaEvents {
             fetched.completeExceptionally(error);
             serving.installing(false);
           } catch (IOException | MalformedBytesException | RuntimeException error) {
-            LOG.warn("no snapshot could be fetched from {}; trying again", leader, error);
+            LOG.warn(
+                "no snapshot{} could be fetched from {}; trying again", ofGroup(), leader, error);
             fetched.completeExceptionally(error);
             serving.installing(false);
           }
@@ -279,7 +280,8 @@ public final class ReplicaEventHandler implements ReplicaEvents {
       return newest; // fetched before a restart, or taken since
     }
     long began = System.nanoTime();
-    LOG.info("fetching a snapshot from {}: its log begins at entry {}", leader, firstIndex);
+    LOG.info(
+        "fetching a snapshot{} from {}: its log begins at entry {}", ofGroup(), leader, firstIndex);
     long term = current.term();
     try (InputStream in =
         peers.resumableSnapshot(
@@ -288,8 +290,17 @@ public final class ReplicaEventHandler implements ReplicaEvents {
             () -> current.term() == term)) {
       AppliedState view = snapshots.adopt(in);
       observer.installed(System.nanoTime() - began);
-      LOG.info("fetched a snapshot of {} keys, up to entry {}", view.keys(), view.appliedIndex());
+      LOG.info(
+          "fetched a snapshot of {} keys{}, up to entry {}",
+          view.keys(),
+          ofGroup(),
+          view.appliedIndex());
       return view;
     }
+  }
+
+  /** Returns the words that name a shard in a line of the log; none for the first group. */
+  private String ofGroup() {
+    return group.isEmpty() ? "" : " of " + group;
   }
 }
