@@ -167,6 +167,7 @@ public final class AlarmRules {
             ? null
             : "this node knows no leader and takes no writes: " + Quorum.of(members).text());
     List<String> away = new ArrayList<>();
+    List<String> foreign = new ArrayList<>();
     Map<String, StallTimer> checked = new HashMap<>();
     for (Member member : members) {
       StallTimer silence =
@@ -174,20 +175,24 @@ public final class AlarmRules {
               member.id(), new StallTimer(HealthEvaluator.PERIOD.multipliedBy(2)));
       checked.put(member.id(), silence);
       if (silence.check(!member.responds(), 0, nanoTime).compareTo(SILENT) >= 0) {
-        away.add(member.id());
+        (Quorum.isForeign(member) ? foreign : away).add(member.id());
       }
     }
     silences = checked; // without the members that were removed
-    alarms.set(
-        AlarmCode.MEMBER_SILENT,
-        away.isEmpty()
-            ? null
-            : Quorum.names(away)
-                + (away.size() == 1 ? " does not answer; start it" : " do not answer; start them")
-                + ", or repair the network; "
-                + (hasLeader
-                    ? "remove a member that is lost for good"
-                    : "if the quorum is lost for good, see raftkv recover"));
+    List<String> causes = new ArrayList<>();
+    if (!away.isEmpty()) {
+      causes.add(
+          Quorum.names(away)
+              + (away.size() == 1 ? " does not answer; start it" : " do not answer; start them")
+              + ", or repair the network; "
+              + (hasLeader
+                  ? "remove a member that is lost for good"
+                  : "if the quorum is lost for good, see raftkv recover"));
+    }
+    if (!foreign.isEmpty()) {
+      causes.add(Quorum.foreignText(foreign));
+    }
+    alarms.set(AlarmCode.MEMBER_SILENT, causes.isEmpty() ? null : String.join("; ", causes));
   }
 
   /**

@@ -17,12 +17,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param responding the names of those that do, with this node
  * @param silent the names of those that do not
+ * @param foreign those of the silent at whose addresses a node of another cluster answers
  * @param leader the member that says that it leads; null if there is none
  * @param unable those that respond but cannot vote, each with the cause
  */
 public record Quorum(
     List<String> responding,
     List<String> silent,
+    List<String> foreign,
     @Nullable String leader,
     Map<String, String> unable) {
   /** Sorts the voters among the members. */
@@ -38,12 +40,25 @@ public record Quorum(
     return new Quorum(
         members.stream().filter(Member::responds).map(Member::id).toList(),
         members.stream().filter(member -> !member.responds()).map(Member::id).toList(),
+        members.stream().filter(Quorum::isForeign).map(Member::id).toList(),
         members.stream()
             .filter(member -> member.state().equals(Leadership.LEADER))
             .map(Member::id)
             .findFirst()
             .orElse(null),
         unable);
+  }
+
+  static boolean isForeign(Member member) {
+    return Member.OTHER_CLUSTER.equals(member.unavailableReason());
+  }
+
+  /** Returns a text that says that these members are in another cluster, and what to check. */
+  static String foreignText(List<String> foreign) {
+    return names(foreign)
+        + (foreign.size() == 1 ? " answers, but belongs" : " answer, but belong")
+        + " to another cluster; all nodes need the same raft.initial_cluster at their first start,"
+        + " and data of one cluster; this node's log has the details";
   }
 
   private static @Nullable String inability(Member member) {
@@ -92,6 +107,9 @@ public record Quorum(
     }
     if (silent.isEmpty()) {
       return "all members answer, so an election should end within seconds";
+    }
+    if (!foreign.isEmpty() && !isMajority()) {
+      return foreignText(foreign);
     }
     String who = names(silent) + (silent.size() == 1 ? " does not answer" : " do not answer");
     String others = names(responding) + (responding.size() == 1 ? " answers" : " answer");

@@ -163,6 +163,16 @@ final class AlarmRulesTest {
   }
 
   @Test
+  void memberOfAnotherClusterIsNotSaidToBeDown() {
+    Member foreign =
+        new Member("n3", "n3:7000", true, Member.UNREACHABLE, null, null, 0, 0, 0, "other_cluster");
+    List<Member> members = List.of(member("n1", true), member("n2", true), foreign);
+    evaluateFor(true, members, AlarmRules.SILENT.plusSeconds(1));
+    assertEquals("member_silent", codes());
+    assertTrue(message().startsWith("n3 answers, but belongs to another cluster;"), message());
+  }
+
+  @Test
   void otherSecretIsReportedUnlessItIsBeingReplaced() {
     settings.evaluate(
         List.of("aa"), List.of(member("n2", true, "aa"), member("n3", true, "bb", "aa")), 0);

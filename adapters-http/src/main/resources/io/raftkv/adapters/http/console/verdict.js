@@ -93,7 +93,7 @@ function alarmsOf({ nodes, leadership }) {
 /** Returns the problem of a member, or null if there is none. */
 function trouble(node) {
   if (!answers(node)) {
-    return `${node.id} does not answer.`;
+    return `${node.id} ${node.obstacle === 'other_cluster' ? 'belongs to another cluster' : 'does not answer'}.`;
   }
   if (node.obstacle) {
     return `${node.id} ${OBSTACLES[node.obstacle] ?? `does not serve (${node.obstacle})`}.`;

@@ -73,6 +73,9 @@ public final class StatusGossip {
   /** The members at whose addresses a node of another cluster answers under the same name. */
   private final Set<String> foreign = ConcurrentHashMap.newKeySet();
 
+  /** The members at whose addresses the last answer came from another cluster. */
+  private final Set<String> inOtherCluster = ConcurrentHashMap.newKeySet();
+
   /** The nodes that did not respond when they were last asked. */
   private final UnreachablePeers unreachable = new UnreachablePeers(System::nanoTime);
 
@@ -245,10 +248,12 @@ public final class StatusGossip {
               LOG.info("the node {} answers again", nodeId);
             }
             if (isOfOtherCluster(rejectionReason)) {
+              inOtherCluster.add(nodeId);
               handleRejection(nodeId, rejectionReason);
               noteForeign(nodeId, report);
               return null;
             }
+            inOtherCluster.remove(nodeId);
             foreign.remove(nodeId);
             if (identity.isInFirstGroup() && report.nodeId().equals(nodeId)) {
               clock.compare(nodeId, askedNanos, report.clockMillis(), report.storeTime());
@@ -271,11 +276,17 @@ public final class StatusGossip {
             }
             return report;
           }
+          inOtherCluster.remove(nodeId);
           if (identity.isInFirstGroup()) { // once for the node, not for each shard
             unreachable.begin(nodeId, error);
           }
           return null;
         });
+  }
+
+  /** Returns whether a node of another cluster answers at the member's address. */
+  public boolean isInOtherCluster(String nodeId) {
+    return inOtherCluster.contains(nodeId);
   }
 
   /** Stops serving, and changes no file, once most of the members belong to another cluster. */

@@ -91,6 +91,11 @@ public final class MembershipClient {
   /** Asks the leader for the change until one makes or refuses it, or the timeout. Blocks. */
   public ChangeReply changeOnLeader(ChangeKind kind, String nodeId, String address)
       throws InterruptedException {
+    if (identity.clusterId() == null
+        && (kind == ChangeKind.JOIN || kind == ChangeKind.JOIN_AS_LEARNER)) {
+      // This node is itself waiting to join. The newcomer should ask its next address at once.
+      return new ChangeReply.Unavailable(Refusal.NO_LEADER);
+    }
     long began = System.nanoTime();
     while (System.nanoTime() - began < timeout.toNanos()) {
       Refusal refusal = serving.refusal();

@@ -277,11 +277,16 @@ public final class RaftClusterAdmin implements Cluster {
               match,
               at,
               Math.max(0, committed - at),
-              report == null ? Member.UNREACHABLE : emptyToNull(report.unavailableReason()),
+              report == null ? absenceOf(name) : emptyToNull(report.unavailableReason()),
               report == null ? null : report.condition(),
               last == null ? advertisedEarlier(name) : apis(last.clients())));
     }
     return listed;
+  }
+
+  /** Returns the reason code of a member of which there is no report. */
+  private String absenceOf(String name) {
+    return gossip.isInOtherCluster(name) ? Member.OTHER_CLUSTER : Member.UNREACHABLE;
   }
 
   /**

@@ -195,6 +195,9 @@ public interface Cluster {
     /** The state of a member that does not answer. */
     public static final String UNREACHABLE = "unreachable";
 
+    /** The reason code of an unreachable member at whose address another cluster answers. */
+    public static final String OTHER_CLUSTER = "other_cluster";
+
     /** The entries of its own log that a member which keeps up may not have applied. */
     private static final long UNAPPLIED_MAX = 100;
 

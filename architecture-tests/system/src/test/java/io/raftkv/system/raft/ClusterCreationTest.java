@@ -10,8 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.adapters.raft.options.StartMode;
 import io.raftkv.adapters.storage.member.MemberSnapshots;
 import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
 import io.raftkv.application.api.admin.Cluster.JoinRequest;
+import io.raftkv.application.health.Quorum;
 import io.raftkv.application.port.log.AppendReply;
 import io.raftkv.application.port.log.LogStart;
 import io.raftkv.domain.command.Command;
@@ -35,6 +37,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -145,6 +148,35 @@ final class ClusterCreationTest {
         nodes.get("n1").node().cluster().join(new JoinRequest("n3", nodes.address("n3"))).join();
     assertTrue(again.toString().contains("removed from this cluster; move its"), again::toString);
     nodes.joinAgain("n3", "n1");
+  }
+
+  @Test
+  void nodeWithAnotherListOfMembersSaysWhyItHasNoLeader() throws IOException {
+    nodes.start(
+        "n3",
+        new StartMode.CreateTogether(Map.of("n1", nodes.address("n1"), "n3", nodes.address("n3"))));
+    nodes.start("n1", new StartMode.CreateAlone());
+    Cluster cluster = nodes.get("n3").node().cluster();
+    TestNodes.await(
+        "n3 names the cause",
+        () ->
+            Quorum.of(cluster.lastReported())
+                .text()
+                .startsWith("n1 answers, but belongs to another cluster"));
+
+    nodes.stop("n1");
+    TestNodes.await(
+        "n3 misses n1",
+        () -> Quorum.of(cluster.lastReported()).text().startsWith("n1 does not answer"));
+  }
+
+  @Test
+  void nodeThatIsItselfJoiningSendsANewcomerOnWithoutWaitingForALeader() throws Exception {
+    nodes.start("n1", new StartMode.Join());
+    var reply = nodes.get("n1").node().cluster().join(new JoinRequest("n2", nodes.address("n2")));
+    assertEquals(
+        new ChangeReply.Unavailable(Refusal.NO_LEADER),
+        reply.get(TestNodes.TIMEOUT.toMillis() * 3 / 4, TimeUnit.MILLISECONDS));
   }
 
   @Test

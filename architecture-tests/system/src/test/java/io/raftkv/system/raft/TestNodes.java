@@ -52,7 +52,7 @@ import java.util.stream.Collectors;
 
 /** The Raft nodes of an in-process test by name, each with its own folders, port and state. */
 final class TestNodes implements AutoCloseable {
-  private static final Duration TIMEOUT = Duration.ofSeconds(8);
+  static final Duration TIMEOUT = Duration.ofSeconds(8);
   private static final long PAUSE_NANOS = Duration.ofMillis(2).toNanos();
   private static final long DEADLINE_NANOS = Duration.ofSeconds(30).toNanos();
 
