@@ -320,7 +320,7 @@ groups:
           severity: critical
         annotations:
           summary: "The data of {{ $labels.instance }} are not those of other members ({{ $value }}) after the same entry"
-          description: "This must never happen. Do not restart anything: keep the folders of the node that says \"diverged\" on /ready, and replace it."
+          description: "This must never happen. Follow the runbook: keep the folders of the node that says \"diverged\" on /ready, and replace it."
           runbook_url: docs/runbook.md#statediverged
 
       - alert: WritesLost
