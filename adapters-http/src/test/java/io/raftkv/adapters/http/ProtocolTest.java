@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.NodeStatus;
 import io.raftkv.application.port.log.AppendReply;
+import io.raftkv.domain.key.UnreadableValueException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -222,6 +223,15 @@ final class ProtocolTest extends HttpTestCase {
     assertError(500, "internal", put("/keys/a", "x"));
     server.log.broken = false;
     assertEquals(201, put("/keys/a", "x").status());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, value_damaged", "true, internal"})
+  void aDamagedValueIsNamedAsTheCause(boolean isPassing, String code) throws IOException {
+    // This store keeps its values in the heap, so another route's future carries the failure.
+    var failure = new UnreadableValueException("it cannot be read", new IOException(), isPassing);
+    server.debugArchives = _ -> CompletableFuture.failedFuture(failure);
+    assertError(500, code, post("/admin/debug", ""));
   }
 
   @Test

@@ -131,6 +131,16 @@ public final class Problems {
         reason + "; nothing was lost: see the node's log and its disk, then try again");
   }
 
+  /** Returns the problem of a request that needs a value which the node's disk has lost. */
+  public static Problem valueDamaged() {
+    return new Problem(
+        Kind.INTERNAL,
+        "value_damaged",
+        "a stored value is damaged on this node's disk; retry, since a cluster repairs it from"
+            + " another member; if no member has it, overwrite or delete the key that the"
+            + " server's log names");
+  }
+
   /** Returns the problem of a key that does not exist. */
   public static Problem keyNotFound() {
     return new Problem(Kind.NOT_FOUND, "key_not_found", "key not found");

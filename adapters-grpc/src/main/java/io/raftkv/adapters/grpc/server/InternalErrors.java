@@ -1,7 +1,9 @@
 package io.raftkv.adapters.grpc.server;
 
 import io.grpc.Status;
+import io.raftkv.application.problem.Problems;
 import io.raftkv.application.trace.RequestTrace;
+import io.raftkv.domain.key.UnreadableValueException;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import org.apache.logging.log4j.CloseableThreadContext;
@@ -21,10 +23,14 @@ public final class InternalErrors {
         : error;
   }
 
-  /** Logs the exception, and returns a status that reveals nothing about it. */
+  /** Logs the exception, and returns a status that names no cause except a damaged value. */
   public static Status statusOf(Throwable error) {
     RequestTrace trace = MetricsInterceptor.TRACE.get();
     try (var _ = CloseableThreadContext.putAll(trace == null ? Map.of() : trace.fields())) {
+      if (unwrap(error) instanceof UnreadableValueException damage && !damage.isPassing()) {
+        LOG.error("a call failed: {}", damage.getMessage());
+        return Status.INTERNAL.withDescription(Problems.valueDamaged().message());
+      }
       LOG.error("a call failed", unwrap(error));
     }
     return Status.INTERNAL.withDescription(

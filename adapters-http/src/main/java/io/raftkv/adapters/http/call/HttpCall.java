@@ -19,7 +19,9 @@ import io.raftkv.application.budget.Reservation;
 import io.raftkv.application.budget.ResponseBudget;
 import io.raftkv.application.fairness.ClientRequest;
 import io.raftkv.application.problem.AccountProblems;
+import io.raftkv.application.problem.Problems;
 import io.raftkv.application.trace.RequestTrace;
+import io.raftkv.domain.key.UnreadableValueException;
 import io.undertow.server.Connectors;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.HeaderMap;
@@ -405,6 +407,11 @@ public final class HttpCall {
       return;
     }
     try (var _ = CloseableThreadContext.putAll(origin.trace().fields())) {
+      if (thrown instanceof UnreadableValueException damage && !damage.isPassing()) {
+        LOG.error("request {} failed: {}", origin.requestId(), damage.getMessage());
+        fail(RequestException.of(Problems.valueDamaged()));
+        return;
+      }
       LOG.error("request {} failed unexpectedly", origin.requestId(), thrown);
     }
     fail(
