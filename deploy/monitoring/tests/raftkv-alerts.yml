@@ -121,6 +121,18 @@ tests:
         eval_time: 15m
         exp_samples:
           - {labels: 'instance:raftkv_request_errors:ratio_rate5m{job="raftkv", instance="n1"}', value: 0.1}
+  - name: The error ratio counts the puts of a PutEach, and the call itself only if it fails
+    interval: 1m
+    input_series:
+      - {series: 'kvstore_grpc_requests_total{job="raftkv", instance="n1", method="/raftkv.v1.KV/PutEach", code="OK"}', values: "0+240x20"}
+      - {series: 'kvstore_grpc_requests_total{job="raftkv", instance="n1", method="/raftkv.v1.KV/PutEach", code="UNAVAILABLE"}', values: "0+60x20"}
+      - {series: 'kvstore_grpc_requests_total{job="raftkv", instance="n1", method="/raftkv.v1.KV/Put", code="OK"}', values: "0+360x20"}
+      - {series: 'kvstore_grpc_requests_total{job="raftkv", instance="n1", method="/raftkv.v1.KV/Put", code="UNAVAILABLE"}', values: "0+60x20"}
+    promql_expr_test:
+      - expr: instance:raftkv_request_errors:ratio_rate5m
+        eval_time: 15m
+        exp_samples:
+          - {labels: 'instance:raftkv_request_errors:ratio_rate5m{job="raftkv", instance="n1"}', value: 0.25}
   - name: HighErrorRate, not for clients' mistakes, for probes, for a single failure, nor where nothing is asked
     interval: 1m
     input_series:
