@@ -120,16 +120,35 @@ final class RetryTest {
   @Test
   void retriesEndWithTheDeadline() {
     try (RaftKvClient client = client(RetryPolicy.DEFAULT.maxAttempts(1_000_000))) {
+      // Connecting and loading classes must not use up the deadline.
+      fake.failNext(1);
+      assertEquals(new Written(1, 1), client.put("a", "1"));
+      long earlierCalls = fake.calls();
       fake.failNext(Integer.MAX_VALUE);
       long began = System.nanoTime();
       RaftKvException failure =
           assertThrows(
               RaftKvException.class,
-              () -> client.withDeadline(Duration.ofMillis(400)).put("a", "1"));
+              () -> client.withDeadline(Duration.ofSeconds(2)).put("a", "2"));
       long millis = (System.nanoTime() - began) / 1_000_000;
+      // The waits are random, so the deadline may cut off the last attempt.
+      boolean isCutOff =
+          failure.code().equals(RaftKvException.DEADLINE_EXCEEDED) && millis >= 2_000;
+      assertTrue(isCutOff || failure.outcome() == Outcome.NOT_DONE, failure::toString);
+      assertTrue(millis < 3_600, "it took " + millis + " ms");
+      long calls = fake.calls() - earlierCalls;
+      assertTrue(calls > 1 && calls < 25, calls + " calls");
+    }
+  }
+
+  @Test
+  void aRefusedWriteIsNotDoneIfItsRetryWouldBeginAfterTheDeadline() {
+    Duration longest = Duration.ofMinutes(10);
+    try (RaftKvClient client = client(RetryPolicy.DEFAULT.backoff(longest, longest))) {
+      fake.failNext(Integer.MAX_VALUE);
+      RaftKvException failure = assertThrows(RaftKvException.class, () -> client.put("a", "1"));
       assertEquals(Outcome.NOT_DONE, failure.outcome());
-      assertTrue(millis < 2_000, "it took " + millis + " ms");
-      assertTrue(fake.calls() > 1 && fake.calls() < 25, fake.calls() + " calls");
+      assertEquals("shutting_down", failure.code());
     }
   }
 
