@@ -87,21 +87,22 @@ public final class Settings {
           "wal.segment_size",
           SettingType.size(1 << 20, 1 << 30),
           "67108864",
-          "the size of a log segment, in bytes");
+          "the size of a log segment, in bytes; only for a standalone server");
 
   public static final Setting<Boolean> WAL_COMPACTION_ENABLED =
       TABLE.own(
           "wal.compaction_enabled",
           SettingType.BOOL,
           "true",
-          "delete log entries once both stored snapshots hold them");
+          "delete log entries once both stored snapshots hold them; only for a standalone server");
 
   public static final Setting<Long> WAL_COMPACTION_MARGIN =
       TABLE.own(
           "wal.compaction_margin",
           SettingType.number("entries", 0, Long.MAX_VALUE),
           "100",
-          "how many log entries are kept although both stored snapshots hold them");
+          "how many log entries are kept although both stored snapshots hold them; only for a"
+              + " standalone server");
 
   public static final Setting<Boolean> CACHE_ENABLED =
       TABLE.own(
