@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.config;
 
+import io.raftkv.application.syntax.DidYouMean;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -7,6 +8,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -42,6 +44,10 @@ final class Flags {
           "tls.ca_file",
           "backup.to",
           "observability.log_level");
+
+  /** The flags that are no settings, spelled as the names of settings are. */
+  private static final List<String> OTHER_FLAGS =
+      List.of("config", "print_config", "version", "help");
 
   private final CommandSpec spec;
 
@@ -222,6 +228,7 @@ final class Flags {
     String name = flag.replaceFirst("^-+", "").replace('-', '_');
     String meant =
         SettingNames.nearest(name)
+            .or(() -> Optional.ofNullable(DidYouMean.nearest(name, OTHER_FLAGS)))
             .map(nearest -> "did you mean --" + nearest.replace('_', '-') + "? See --help")
             .orElse("see --help");
     return new ConfigException("unknown flag " + flag + "; " + meant);

@@ -212,6 +212,8 @@ final class ConfigSourceTest {
         "--cache.max-size=x         | flag --cache.max-size: cache.max_size must be a whole number",
         "--cache.max-size           | --cache.max-size",
         "--nope                     | unknown flag --nope; see --help",
+        "--confg=x                  | unknown flag --confg; did you mean --config?",
+        "--print-confg              | did you mean --print-config?",
         "--http-addr=x              | did you mean --server.http-addr?",
         "--serverr.http-addr=x      | did you mean --server.http-addr?",
         "@/etc/hostname             | unexpected argument \"@/etc/hostname\"",
