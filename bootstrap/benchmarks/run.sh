@@ -38,6 +38,12 @@ fail() {
 case $effort in full | quick) ;; *) fail "the effort is full or quick, not $effort" ;; esac
 case ${KEYS:-}${FIRST:-}${SECOND:-}${ROUNDS:-} in *[!0-9]*) fail "KEYS, FIRST, SECOND and ROUNDS take only digits" ;; esac
 case ${VARIANT:-a=} in [!=]*=*) ;; *) fail "VARIANT is NAME=value, such as KVSTORE_OPTS=-Xmx1g" ;; esac
+# Nothing would read a misspelt variable, and both sides would be equal. The server checks the names of its settings.
+case ${VARIANT:-} in
+  '' | RAFTKV_*__*=* | KVSTORE_OPTS=* | KVSTORE_GC=* | KVSTORE_LARGE_VALUES=*) ;;
+  JAVA_HOME=* | JAVA_TOOL_OPTIONS=* | JDK_JAVA_OPTIONS=* | MALLOC_ARENA_MAX=* | GLIBC_TUNABLES=* | LD_PRELOAD=*) ;;
+  *) fail "VARIANT names the unknown variable ${VARIANT%%=*}; name a setting (RAFTKV_SECTION__KEY) or KVSTORE_OPTS, or add the variable to run.sh" ;;
+esac
 [ -d "$dist/bin" ] || fail "there is no distribution in $dist: run make dist first"
 [ -d "$lib" ] || fail "the benchmarks are not built: run make dist first"
 [ ! -f "$dist/libexec/raftkv.aot" ] || KVSTORE_OPTS=-XX:AOTMode=on "$dist/bin/kvstore" --version >/dev/null 2>&1 ||
