@@ -5,10 +5,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Values that are kept between the reconciliations of one cluster, to avoid repeated work and
- * events. No decision about nodes depends on them, so they may be lost at any time. One
+ * events. They may be lost at any time, which at most delays the deletion of a volume. One
  * reconciliation at a time uses an instance.
  */
 final class ReconcileCache {
+  final ObservedTimestamps timestamps = new ObservedTimestamps();
+
   /** The state for which Services and policies were last written. */
   String syncedVersion = "";
 

@@ -93,7 +93,8 @@ final class Reconciliation {
             state,
             timelines,
             observer.check(checkRevision),
-            context.now());
+            context.now(),
+            cache.timestamps.observe(state.retired(), timelines.values(), System.nanoTime()));
     Step step = Planner.next(input);
     boolean acted =
         attempt(

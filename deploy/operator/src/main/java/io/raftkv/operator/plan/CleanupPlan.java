@@ -2,6 +2,7 @@ package io.raftkv.operator.plan;
 
 import io.raftkv.operator.api.Durations;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +18,7 @@ final class CleanupPlan {
     Duration keep = Durations.parse(input.spec().restore().keepOldClaims());
     for (OperatorState.Retired retired : state.retired()) {
       NodeSet nodes = input.nodes(retired.number());
-      boolean expired = input.now().toEpochMilli() - retired.sinceMillis() >= keep.toMillis();
+      boolean expired = input.hasPassed(keep, Instant.ofEpochMilli(retired.sinceMillis()));
       String what = "the replaced timeline " + retired.number();
       Step step = expired ? clear(nodes, what) : stop(nodes, what);
       if (step != null) {

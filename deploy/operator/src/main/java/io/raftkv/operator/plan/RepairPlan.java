@@ -234,7 +234,12 @@ final class RepairPlan {
     return !wait.isZero()
         && problem.kind() == Problem.Kind.UNREACHABLE
         && !node.responds()
-        && node.isUnchangedFor(wait, input.now())
-        && nodes.first(other -> other.healthy() && other.isUnchangedFor(wait, input.now())) != null;
+        && isSurelyUnchangedFor(node, wait)
+        && nodes.first(other -> other.healthy() && isSurelyUnchangedFor(other, wait)) != null;
+  }
+
+  private boolean isSurelyUnchangedFor(Node node, Duration wait) {
+    Node.Pod pod = node.pod();
+    return pod != null && input.hasPassed(wait, pod.since());
   }
 }

@@ -13,6 +13,7 @@ import io.raftkv.operator.plan.PlannerInput;
 import io.raftkv.operator.plan.PodFingerprint;
 import io.raftkv.operator.plan.Problem;
 import io.raftkv.operator.plan.Step;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +56,8 @@ final class StatusBuilderTest {
             state,
             Map.of(1, new NodeSet(List.of(node), null, List.of(), List.of(), false, false)),
             null,
-            now);
+            now,
+            _ -> Duration.ZERO);
     conditions =
         new StatusBuilder(
                 input, new Step(new Step.Wait(), "Updating", "waiting"), serves, List.of())

@@ -327,6 +327,26 @@ final class PlannerTest {
   }
 
   @Test
+  void aJumpOfTheClockDeletesNoOldClaims() {
+    World world = formed(1);
+    assertRests(world.edit("{replicas: 1, restore: {from: /a}}"));
+    world.jumpClock(Duration.ofDays(2));
+    assertRests(world.edit("{replicas: 1, restore: {from: /a}}"));
+    assertEquals(List.of(), losses(world));
+  }
+
+  @Test
+  void aJumpOfTheClockDoesNotShortenTheWaitForASilentNode() {
+    World world = formed(3);
+    world.server("t1-1").machineLost = true;
+    world.server("t1-1").running = false;
+    world.edit("replaceAfter: 4h");
+    world.jumpClock(Duration.ofDays(2));
+    world.edit("replaceAfter: 4h");
+    assertActions(world, "");
+  }
+
+  @Test
   void aFailedRestoreLeavesTheOldNodesAlone() {
     World world = formed(3);
     assertEquals("Restoring", world.edit("{version: v2, restore: {from: /bad}}").reason());
@@ -353,7 +373,8 @@ final class PlannerTest {
                 ready.state(),
                 Map.of(1, refusing),
                 null,
-                ready.now()));
+                ready.now(),
+                ready.observedFor()));
     world.state = assertInstanceOf(Step.Save.class, step.action()).state();
     assertEquals(
         OperatorState.Stage.RESETTING_ADMIN, Objects.requireNonNull(world.state.next()).stage());

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.operator.api.ClusterSpec;
 import io.raftkv.operator.api.Specs;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,6 +39,8 @@ final class World {
   @Nullable Problem blocker;
   boolean keyUnusable;
   Instant now = Instant.EPOCH;
+  private Instant jumpedTo = Instant.EPOCH;
+  private Duration jump = Duration.ZERO;
   private final Random random;
   private @Nullable String checked;
 
@@ -197,7 +200,19 @@ final class World {
                 checked.contains(BAD) ? null : checked,
                 null);
     ClusterSpec next = TlsSwitch.nextSpec(spec, state, timelines);
-    return new PlannerInput(next, fingerprint(next), blocker, state, timelines, check, now);
+    return new PlannerInput(
+        next, fingerprint(next), blocker, state, timelines, check, now, this::elapsed);
+  }
+
+  /** Sets the wall clock forward, although no time passes. */
+  void jumpClock(Duration forward) {
+    now = now.plus(forward);
+    jumpedTo = now;
+    jump = forward;
+  }
+
+  private Duration elapsed(Instant since) {
+    return Duration.between(since, now).minus(since.isBefore(jumpedTo) ? jump : Duration.ZERO);
   }
 
   private NodeSet observe(int timeline, int size) {
