@@ -112,7 +112,7 @@
     <archunit.version>1.5.1</archunit.version>
     <ayza.version>10.1.2</ayza.version>
     <axe-core.version>4.14.1</axe-core.version>
-    <aws.version>2.59.7</aws.version>
+    <aws.version>2.61.10</aws.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <bucket4j.version>8.24.0</bucket4j.version>
     <aircompressor.version>3.18</aircompressor.version>
