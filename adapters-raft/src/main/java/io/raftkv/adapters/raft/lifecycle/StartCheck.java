@@ -228,8 +228,11 @@ public final class StartCheck {
     return switch (options.startMode()) {
       case StartMode.ExistingDataOnly _ ->
           new Decision.Refused(
-              "raft.enabled is true, but this node has no data; say how it gets into its"
-                  + " cluster, by raft.initial_cluster, raft.bootstrap or raft.join_addr");
+              snapshot == null
+                  ? "raft.enabled is true, but this node has no data; say how it gets into its"
+                      + " cluster, by raft.initial_cluster, raft.bootstrap or raft.join_addr"
+                  : "raft.enabled is true, but this node's data belong to no cluster yet; to create"
+                      + " a cluster from them, set raft.initial_cluster or raft.bootstrap");
       case StartMode.Join _ ->
           snapshot == null
               ? new Decision.AwaitAdmission()

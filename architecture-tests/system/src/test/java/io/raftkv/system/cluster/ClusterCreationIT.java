@@ -183,6 +183,8 @@ final class ClusterCreationIT {
     assertRefusedUnchanged(node, listed, "another cluster");
     assertRefusedUnchanged(node, rejoining, "has other data than this node");
     assertRefusedUnchanged(node, joining, "holds other data");
+    joining.removeIf(flag -> flag.startsWith("--raft.join-addr"));
+    assertRefusedUnchanged(node, joining, "data belong to no cluster yet");
   }
 
   private static List<String> flagsWithKey(ClusterNode node, Path keys) throws IOException {
