@@ -136,9 +136,9 @@ public final class Problems {
     return new Problem(
         Kind.INTERNAL,
         "value_damaged",
-        "a stored value is damaged on this node's disk; retry, since a cluster repairs it from"
-            + " another member; if no member has it, overwrite or delete the key that the"
-            + " server's log names");
+        "this node cannot read a stored value; retry, since a cluster repairs a damaged value from"
+            + " another member; if the server's log names a key whose value no member has,"
+            + " overwrite or delete that key");
   }
 
   /** Returns the problem of a key that does not exist. */

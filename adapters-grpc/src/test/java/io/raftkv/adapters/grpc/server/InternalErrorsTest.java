@@ -18,7 +18,7 @@ final class InternalErrorsTest {
     Status status = InternalErrors.statusOf(new CompletionException(cause));
     String text = String.valueOf(status.getDescription());
     assertEquals(Status.Code.INTERNAL, status.getCode());
-    assertEquals(!isPassing, text.contains("value is damaged"), text);
+    assertEquals(!isPassing, text.contains("damaged value"), text);
     assertFalse(text.contains("/data"), text);
   }
 }
