@@ -58,6 +58,8 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <useModulePath>false</useModulePath>
+          <!-- The manual's recipe is a nested class of an integration test, and has the name of a unit test. -->
+          <excludes><exclude>**/*IT$*</exclude></excludes>
           <classpathDependencyExcludes><exclude>org.springframework.boot:spring-boot-health</exclude></classpathDependencyExcludes>
         </configuration>
       </plugin>
