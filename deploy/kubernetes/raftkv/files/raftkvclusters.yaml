@@ -196,7 +196,7 @@ spec:
                     enabled:
                       description: >-
                         Whether all ports use TLS. A change restarts the nodes one by one, twice. Default: false; with
-                        existingSecret or extraHosts, you must set it.
+                        existingSecret or extraHosts, or once the nodes use TLS, you must set it.
                       type: boolean
                     allowPlain:
                       description: With enabled, whether all ports also accept plain connections, while clients move.
@@ -247,7 +247,7 @@ spec:
                     enabled:
                       description: >-
                         Whether clients need credentials. A change restarts the nodes one by one. Default: false; with
-                        existingSecret, you must set it.
+                        existingSecret, or once the nodes have access control, you must set it.
                       type: boolean
                     allowAnonymous:
                       description: With enabled, whether requests without credentials are served, while clients move.
@@ -338,7 +338,7 @@ spec:
                       pattern: '^((s3://|/).*)?$'
                     schedule:
                       description: >-
-                        How old the newest backup may become, such as 6h. This is the setting backup.every.
+                        How old the newest backup may become, such as 6h, and at most 24d. This is the setting backup.every.
                       type: string
                       default: '24h'
                       maxLength: 32

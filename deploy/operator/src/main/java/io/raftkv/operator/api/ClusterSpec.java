@@ -104,18 +104,27 @@ public record ClusterSpec(
   public record Resources(
       @Nullable Map<String, Quantity> requests, @Nullable Map<String, Quantity> limits) {}
 
-  /** The settings of TLS, and of the operator's CA. */
+  /**
+   * The settings of TLS, and of the operator's CA.
+   *
+   * @param enabled null if the spec leaves the field out
+   */
   public record Tls(
-      boolean enabled,
+      @Nullable Boolean enabled,
       boolean allowPlain,
       String existingSecret,
       String validity,
       @Nullable String renewBefore,
       String authorityValidity,
       List<String> extraHosts) {
+    /** Returns whether the nodes use TLS. */
+    public boolean applies() {
+      return Boolean.TRUE.equals(enabled);
+    }
+
     /** Returns whether the operator issues the certificate. */
     public boolean usesOwnCa() {
-      return enabled && existingSecret.isEmpty();
+      return applies() && existingSecret.isEmpty();
     }
 
     /** Returns these settings for nodes that accept both TLS and plain connections. */
@@ -125,7 +134,17 @@ public record ClusterSpec(
     }
   }
 
-  public record Auth(boolean enabled, boolean allowAnonymous, String existingSecret) {}
+  /**
+   * The settings of access control.
+   *
+   * @param enabled null if the spec leaves the field out
+   */
+  public record Auth(@Nullable Boolean enabled, boolean allowAnonymous, String existingSecret) {
+    /** Returns whether the nodes have access control. */
+    public boolean applies() {
+      return Boolean.TRUE.equals(enabled);
+    }
+  }
 
   /** A user that becomes a {@link RaftKVUser}. */
   public record User(

@@ -82,14 +82,11 @@ final class Reconciliation {
     PodFingerprint fingerprint = pods.podFingerprint(secrets.fingerprint());
     Supplier<String> checkRevision =
         () -> pods.checkRevision(fingerprint, secrets.restoreFingerprint());
-    boolean restores =
-        state.serving() == null
-            || !state.serving().request().equals(context.spec().restore().request());
     PlannerInput input =
         new PlannerInput(
             next,
             fingerprint,
-            secrets.blocker(restores && !context.spec().restore().from().isEmpty()),
+            blocker(state),
             state,
             timelines,
             observer.check(checkRevision),
@@ -119,6 +116,19 @@ final class Reconciliation {
     return new Result(
         status,
         acted && !(step.action() instanceof Step.Drain) ? AFTER_STEP : pause(status, conditions));
+  }
+
+  /** Returns why no pod can be made from the spec; null if nothing prevents it. */
+  private @Nullable Problem blocker(OperatorState state) {
+    Problem omission = state.omittedProtection(context.spec());
+    return omission != null ? omission : secrets.blocker(restoresBackup(state));
+  }
+
+  /** Returns whether the spec names a backup that the cluster does not serve yet. */
+  private boolean restoresBackup(OperatorState state) {
+    var restore = context.spec().restore();
+    return !restore.from().isEmpty()
+        && (state.serving() == null || !state.serving().request().equals(restore.request()));
   }
 
   private void collectProblems(Observation serving) {

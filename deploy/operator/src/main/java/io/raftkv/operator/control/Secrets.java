@@ -137,10 +137,10 @@ final class Secrets {
             missingEntries(
                 "auth",
                 names.authSecret(spec),
-                spec.auth().enabled() ? AUTH : List.of("cluster_token")),
+                spec.auth().applies() ? AUTH : List.of("cluster_token")),
             missingEntries(
                 "tls",
-                spec.tls().enabled() ? names.tlsSecret(spec) : "",
+                spec.tls().applies() ? names.tlsSecret(spec) : "",
                 List.of("tls.crt", "tls.key", CA_FILE)),
             missingEntries("backup", spec.backup().existingSecret(), List.of()),
             missingEntries("restore", restores ? spec.restore().existingSecret() : "", List.of()),
@@ -173,7 +173,7 @@ final class Secrets {
   String fingerprint() {
     Map<String, String> auth = entries(names.authSecret(spec));
     return auth.get("cluster_token")
-        + (spec.auth().enabled() ? auth.get("jwt_secret") : "")
+        + (spec.auth().applies() ? auth.get("jwt_secret") : "")
         + entries(spec.backup().existingSecret());
   }
 
@@ -207,7 +207,7 @@ final class Secrets {
    */
   private String cas(Stream<ClusterSpec> specs, Collection<Pod> pods) {
     return Stream.concat(
-            specs.filter(inUse -> inUse.tls().enabled()).map(names::tlsSecret),
+            specs.filter(inUse -> inUse.tls().applies()).map(names::tlsSecret),
             Pods.tlsSecrets(pods).sorted())
         .map(name -> entries(name).get(CA_FILE))
         .filter(Objects::nonNull)
@@ -217,7 +217,7 @@ final class Secrets {
 
   /** Returns when the nodes' certificate ends; null if they have none. */
   @Nullable String certificateEnd() {
-    return spec.tls().enabled() ? end(entries(names.tlsSecret(spec))) : null;
+    return spec.tls().applies() ? end(entries(names.tlsSecret(spec))) : null;
   }
 
   private static @Nullable String end(Map<String, String> entries) {

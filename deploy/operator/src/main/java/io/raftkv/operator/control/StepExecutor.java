@@ -107,7 +107,7 @@ record StepExecutor(
    * withdrawn.
    */
   private void carryUsers(int timeline) {
-    if (!context.spec().auth().enabled()) {
+    if (!context.spec().auth().applies()) {
       return;
     }
     Accounts accounts = new Accounts(leader(timeline), ReconcileContext.mark(context.cluster()));

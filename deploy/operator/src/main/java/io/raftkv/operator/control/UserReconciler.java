@@ -88,7 +88,7 @@ public final class UserReconciler implements Reconciler<RaftKVUser>, Cleaner<Raf
     if (cluster == null) {
       return new Outcome(false, "ClusterNotFound", "the namespace has no RaftKVCluster " + name);
     }
-    if (!cluster.getSpec().auth().enabled()) {
+    if (!cluster.getSpec().auth().applies()) {
       return new Outcome(
           false,
           "AuthDisabled",
@@ -271,7 +271,7 @@ public final class UserReconciler implements Reconciler<RaftKVUser>, Cleaner<Raf
   private @Nullable String delete(Kube kube, RaftKVUser user) {
     RaftKVCluster cluster = cluster(kube, user);
     if (cluster == null
-        || !cluster.getSpec().auth().enabled()
+        || !cluster.getSpec().auth().applies()
         || timeline(cluster) == 0
         || holders(kube, user).findAny().isPresent()) {
       return null;

@@ -124,7 +124,7 @@ final class BootstrapPlan {
               "starting " + absent.name());
     }
     boolean current = nodes.first(node -> !node.isIn(Node.Phase.ACTIVE)) == null;
-    if (current && !resets && nodes.loginRefused() && input.spec().auth().enabled()) {
+    if (current && !resets && nodes.loginRefused() && input.spec().auth().applies()) {
       return Step.saving(
           state.withNext(next.withStage(OperatorState.Stage.RESETTING_ADMIN)),
           reason,

@@ -2,6 +2,7 @@ package io.raftkv.operator.plan;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.raftkv.operator.api.ClusterSpec;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -82,6 +83,26 @@ public record OperatorState(
   boolean lacksDataOf(ClusterSpec spec) {
     String request = spec.restore().request();
     return serving == null || (!request.isEmpty() && !request.equals(serving.request()));
+  }
+
+  /**
+   * Returns the problem of a spec that leaves out a protection which the data have; otherwise null.
+   * A forgotten field must not open the store, also not in a resource that was created anew.
+   */
+  public @Nullable Problem omittedProtection(ClusterSpec spec) {
+    List<String> omitted = new ArrayList<>();
+    if (proven != null && proven.spec().auth().applies() && spec.auth().enabled() == null) {
+      omitted.add("spec.auth.enabled");
+    }
+    if (proven != null && proven.spec().tls().applies() && spec.tls().enabled() == null) {
+      omitted.add("spec.tls.enabled");
+    }
+    return omitted.isEmpty()
+        ? null
+        : Problem.Kind.SPEC.because(
+            "the spec leaves out "
+                + String.join(" and ", omitted)
+                + ", which the nodes have; give true to keep the protection, or false to give it up");
   }
 
   OperatorState withServing(Timeline timeline) {

@@ -15,7 +15,7 @@ public record PodFingerprint(String revision, String mode) {
   /** Returns the mode of the nodes of a spec. */
   public static String mode(ClusterSpec spec) {
     String auth = spec.auth().allowAnonymous() ? "+anonymous" + AUTH : AUTH;
-    return Transport.of(spec).word + (spec.auth().enabled() ? auth : "");
+    return Transport.of(spec).word + (spec.auth().applies() ? auth : "");
   }
 
   /** Returns the fingerprint of the same pod with the setting that resets the admin's password. */

@@ -39,7 +39,7 @@ public final class TlsSwitch {
       return spec;
     }
     // A spec without TLS may no longer name the Secret with the certificate.
-    ClusterSpec withCertificate = spec.tls().enabled() || proven == null ? spec : proven.spec();
+    ClusterSpec withCertificate = spec.tls().applies() || proven == null ? spec : proven.spec();
     return spec.withTls(withCertificate.tls().allowingBoth());
   }
 }

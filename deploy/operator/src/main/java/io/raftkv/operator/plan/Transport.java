@@ -20,7 +20,7 @@ public enum Transport {
 
   /** Returns the transport of the nodes of a spec. */
   public static Transport of(ClusterSpec spec) {
-    if (!spec.tls().enabled()) {
+    if (!spec.tls().applies()) {
       return PLAIN;
     }
     return spec.tls().allowPlain() ? BOTH : TLS;

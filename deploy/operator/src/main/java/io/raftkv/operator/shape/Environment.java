@@ -3,7 +3,9 @@ package io.raftkv.operator.shape;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.EnvVarBuilder;
 import io.raftkv.operator.api.ClusterSpec;
+import io.raftkv.operator.api.Durations;
 import java.math.BigDecimal;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -29,6 +31,9 @@ public final class Environment {
 
   private static final String PREFIX = "RAFTKV_";
 
+  /** The greatest value that the server accepts for {@code backup.every}. */
+  private static final Duration SCHEDULE_MAX = Duration.ofDays(24);
+
   private Environment() {}
 
   /** Returns what is wrong with the settings of the spec; null if nothing is. */
@@ -53,7 +58,11 @@ public final class Environment {
         return "spec.extraEnv has " + name + ", which the operator manages; remove it";
       }
     }
-    return null;
+    Duration schedule = Durations.parse(spec.backup().schedule());
+    return spec.backup().target().isEmpty()
+            || (schedule.isPositive() && schedule.compareTo(SCHEDULE_MAX) <= 0)
+        ? null
+        : "spec.backup.schedule must be from 1ms to 24d, or the nodes cannot start";
   }
 
   /** Returns the variables that the server and the tools share. */
@@ -84,7 +93,7 @@ public final class Environment {
     String secret = names.authSecret(spec);
     variables.add(setting("raft.enabled", "true"));
     variables.add(secret("raft.cluster_token", secret, "cluster_token"));
-    if (spec.auth().enabled()) {
+    if (spec.auth().applies()) {
       variables.add(setting("auth.enabled", "true"));
       variables.add(secret("auth.jwt_secret", secret, "jwt_secret"));
       variables.add(secret("auth.admin_password", secret, "admin_password"));
@@ -92,7 +101,7 @@ public final class Environment {
         variables.add(setting("auth.allow_anonymous", "true"));
       }
     }
-    if (spec.tls().enabled()) {
+    if (spec.tls().applies()) {
       variables.add(setting("tls.enabled", "true"));
       variables.add(setting("tls.cert_file", TLS_FOLDER + "/tls.crt"));
       variables.add(setting("tls.key_file", TLS_FOLDER + "/tls.key"));

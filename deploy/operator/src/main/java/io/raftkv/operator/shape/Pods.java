@@ -97,7 +97,7 @@ public record Pods(ObjectNames names, ClusterSpec spec) {
   public Stream<String> passwordSecrets(Collection<Pod> pods) {
     Stream<String> ofPods =
         pods.stream()
-            .filter(pod -> !spec.auth().enabled() && hasAuth(pod))
+            .filter(pod -> !spec.auth().applies() && hasAuth(pod))
             .flatMap(pod -> pod.getSpec().getContainers().stream())
             .flatMap(container -> Environment.passwordSecret(container.getEnv()))
             .sorted();
@@ -107,7 +107,7 @@ public record Pods(ObjectNames names, ClusterSpec spec) {
   /** Returns whether clients shall use TLS: as the spec says, once all these pods allow that. */
   public boolean needTls(Collection<Pod> serving) {
     List<Transport> transports = serving.stream().map(Pods::transport).toList();
-    return spec.tls().enabled()
+    return spec.tls().applies()
         ? !transports.contains(Transport.PLAIN)
         : transports.contains(Transport.TLS);
   }
@@ -140,10 +140,10 @@ public record Pods(ObjectNames names, ClusterSpec spec) {
     variables.add(Environment.setting("raft.raft_addr", raftAddress(node)));
     variables.add(Environment.setting("raft.join_addr", String.join(",", others)));
     // A member refuses to lose these by omission. In the template they would restart all pods.
-    if (!spec.auth().enabled()) {
+    if (!spec.auth().applies()) {
       variables.add(Environment.setting("auth.enabled", "false"));
     }
-    if (!spec.tls().enabled()) {
+    if (!spec.tls().applies()) {
       variables.add(Environment.setting("tls.enabled", "false"));
     }
     return pod;
@@ -270,7 +270,7 @@ public record Pods(ObjectNames names, ClusterSpec spec) {
   private Stream<String> joinUrls(String host) {
     return Transport.of(spec) == Transport.BOTH
         ? Stream.of(ObjectNames.url(true, host), ObjectNames.url(false, host))
-        : Stream.of(ObjectNames.url(spec.tls().enabled(), host));
+        : Stream.of(ObjectNames.url(spec.tls().applies(), host));
   }
 
   private Stream<String> nodes(OperatorState.Timeline timeline) {
@@ -310,7 +310,7 @@ public record Pods(ObjectNames names, ClusterSpec spec) {
     pod.getSpec()
         .setTerminationGracePeriodSeconds(
             pod.getSpec().getTerminationGracePeriodSeconds() + spec.preStopSeconds());
-    if (spec.tls().enabled()) {
+    if (spec.tls().applies()) {
       mount(pod, server, secret("tls", names.tlsSecret(spec)), Environment.TLS_FOLDER);
       Stream.of(server.getStartupProbe(), server.getLivenessProbe(), server.getReadinessProbe())
           .forEach(probe -> probe.getHttpGet().setScheme("HTTPS"));

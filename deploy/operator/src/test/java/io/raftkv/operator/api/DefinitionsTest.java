@@ -73,8 +73,6 @@ final class DefinitionsTest {
       assertTrue(field.has("description"), name + " has no description");
       boolean alwaysSet =
           field.has("default")
-              // These two are read as false, and have no default so that a rule can require them.
-              || List.of("spec.tls.enabled", "spec.auth.enabled").contains(name)
               || schema
                   .path("required")
                   .valueStream()

@@ -2,6 +2,7 @@ package io.raftkv.operator.plan;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.raftkv.operator.api.Specs;
 import java.util.ArrayList;
@@ -56,6 +57,22 @@ final class TlsSwitchTest {
     }
     assertEquals(expected, started(world, to, 99));
     assertInstanceOf(Step.Idle.class, world.step().action());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        ON + "|replicas: 3|spec.tls.enabled,",
+        "auth: {enabled: true}|" + OFF + "|spec.auth.enabled,",
+        "{auth: {enabled: true}, " + ON + "}|replicas: 3|spec.auth.enabled and spec.tls.enabled,"
+      })
+  void aProtectionIsNotGivenUpByOmission(String from, String to, String omitted) {
+    OperatorState state = formed(from).state;
+    String message = Objects.requireNonNull(state.omittedProtection(Specs.cluster(to))).message();
+    assertEquals("the spec leaves out " + omitted, message.substring(0, message.indexOf(',') + 1));
+    assertNull(state.omittedProtection(Specs.cluster("{auth: {enabled: false}, " + OFF + "}")));
+    assertNull(formed(OFF).state.omittedProtection(Specs.cluster(to)));
   }
 
   @Test

@@ -275,6 +275,13 @@ final class PodsTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"0s, false", "1ms, true", "24d, true", "24d1s, false"})
+  void aScheduleThatTheServerRefusesReachesNoPod(String schedule, boolean isValid) {
+    var spec = Specs.cluster("backup: {to: 's3://b', schedule: " + schedule + "}");
+    assertEquals(isValid, Environment.rejectionReason(spec) == null);
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "to: \"2026-12-17T14:04:59+01:00\", --to=2026-12-17T14:04:59+01:00",
     "toRevision: 5000000000, --to-revision=5000000000"

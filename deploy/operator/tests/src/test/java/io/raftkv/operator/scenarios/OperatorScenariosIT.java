@@ -207,6 +207,32 @@ final class OperatorScenariosIT extends Scenarios {
   }
 
   @Test
+  void aNewResourceThatForgetsItsProtectionDoesNotOpenTheData() throws IOException {
+    cluster.create("replicas: 1\ntls: {enabled: true}\nauth: {enabled: true}");
+    cluster.awaitSettled(1);
+    Resource resource = cluster.resource();
+    resource.delete();
+    Await.until(Rig.TIMEOUT, "the end of all pods", () -> cluster.pods().isEmpty());
+
+    resource.create("{version: " + Rig.VERSION + ", preStopSeconds: 0, replicas: 1}");
+    resource.awaitCause("Degraded", true, "InvalidSpec: .*spec.auth.enabled and spec.tls.enabled");
+
+    resource.edit("{tls: {enabled: true}, auth: {enabled: true}}");
+    cluster.awaitSettled(1);
+    resource.edit("auth: null");
+    resource.awaitCause("Degraded", true, "InvalidSpec: .*leaves out spec.auth.enabled,");
+    try (StoreClient anonymous = cluster.connect("")) {
+      assertEquals(401, anonymous.sendUntilAvailable("GET", "/keys/a", "").statusCode());
+    }
+
+    resource.edit("auth: {enabled: false}");
+    cluster.awaitSettled(1);
+    try (StoreClient anonymous = cluster.connect("")) {
+      assertEquals(404, anonymous.sendUntilAvailable("GET", "/keys/a", "").statusCode());
+    }
+  }
+
+  @Test
   void theApiServerRefusesInvalidResources() throws IOException {
     Resource resource = cluster.resource();
     assertRefused("spec.version", () -> resource.create("replicas: 3"));
