@@ -148,6 +148,9 @@ public final class StandbyRoutes {
     if (state != null) {
       writeId(json, "peer", state.peer());
       writeTime(json, "complete_until", state.completeMillis());
+      if (state.role() == StandbyState.Role.FOLLOWING && state.hasOwnRevisions(status.revision())) {
+        json.writeBooleanField("own_revisions", true);
+      }
     }
     if (status.lag() != null) {
       json.writeNumberField("lag_ms", status.lag().toMillis());

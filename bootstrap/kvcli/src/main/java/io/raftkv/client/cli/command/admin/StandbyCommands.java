@@ -132,11 +132,8 @@ public final class StandbyCommands {
 
     @Override
     public void run() {
-      if (!yes) {
-        confirm(
-            force
-                ? "Writes that this cluster lacks are lost, and both sites may take writes. Promote?"
-                : "Stop the writes of the other site, and make this cluster the primary?");
+      if (!yes || !force) {
+        warnAndAsk(status());
       }
       JsonNode reply = change("/promote?force=" + force + (now ? "&now=true" : ""));
       String text = "This cluster is the primary, at revision " + reply.path("revision").asLong();
@@ -147,6 +144,22 @@ public final class StandbyCommands {
                 + "%nKeep clients away from the former primary until it is demoted".formatted();
       }
       cli.print(reply, text);
+    }
+
+    private void warnAndAsk(JsonNode status) {
+      if (!yes) {
+        cli.hint(describe(status));
+      }
+      if (force || status.path("own_revisions").asBoolean()) {
+        cli.hint(
+            "Warning: this promotion ends the history, so earlier changes can no longer be undone");
+      }
+      if (!yes) {
+        cli.confirm(
+            force
+                ? "Writes that this cluster lacks are lost, and both sites may take writes. Promote?"
+                : "Stop the writes of the other site, and make this cluster the primary?");
+      }
     }
   }
 
