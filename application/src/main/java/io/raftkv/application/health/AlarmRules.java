@@ -2,8 +2,10 @@ package io.raftkv.application.health;
 
 import io.raftkv.application.api.admin.Cluster.Member;
 import io.raftkv.application.api.admin.NodeStatus;
+import io.raftkv.application.api.admin.Standby;
 import io.raftkv.application.api.admin.StoreStatistics;
 import io.raftkv.application.clock.StoreClock;
+import io.raftkv.domain.standby.StandbyState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -35,6 +37,9 @@ public final class AlarmRules {
   /** The time after which an output of the log counts as blocked. */
   static final Duration LOG_BLOCKED = Duration.ofSeconds(5);
 
+  /** The time for which a standby may fail to follow. A restart of the primary takes less. */
+  static final Duration STANDBY_STALLED = Duration.ofSeconds(15);
+
   private static final long MIB = 1 << 20;
   private static final int FULL = 99; // percent
 
@@ -63,6 +68,7 @@ public final class AlarmRules {
   private final StallTimer leaderless = new StallTimer(HealthEvaluator.PERIOD.multipliedBy(2));
   private final StallTimer stalledLog = new StallTimer(HealthEvaluator.PERIOD.multipliedBy(2));
   private final StallTimer disagreeing = new StallTimer(HealthEvaluator.PERIOD.multipliedBy(2));
+  private final StallTimer notFollowing = new StallTimer(HealthEvaluator.PERIOD.multipliedBy(2));
   private long refused;
   private long fullFrom = FULL;
   private boolean isDisarmed;
@@ -277,6 +283,21 @@ public final class AlarmRules {
                 + time.toSeconds()
                 + " s: "
                 + Objects.requireNonNullElse(trouble, "see its log, and check its disk"));
+  }
+
+  /** Evaluates whether a standby gets its primary's changes. Only its leader knows a failure. */
+  public void standby(Standby.Status status, long nanoTime) {
+    StandbyState state = status.state();
+    boolean fails = state != null && state.isStandby() && status.problem() != null;
+    Duration time = notFollowing.check(fails, 0, nanoTime);
+    alarms.set(
+        AlarmCode.STANDBY_STALLED,
+        time.compareTo(STANDBY_STALLED) < 0
+            ? null
+            : "the standby has not followed its primary for "
+                + time.toSeconds()
+                + " s: "
+                + status.problem());
   }
 
   /**

@@ -8,12 +8,15 @@ import io.raftkv.application.api.admin.Alarm;
 import io.raftkv.application.api.admin.Cluster.Member;
 import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.api.admin.NodeStatus;
+import io.raftkv.application.api.admin.Standby;
 import io.raftkv.application.api.admin.StoreStatistics;
+import io.raftkv.domain.standby.StandbyState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class AlarmRulesTest {
@@ -160,6 +163,27 @@ final class AlarmRulesTest {
     assertTrue(message().startsWith("n3 does not answer; start it"), message());
     evaluateFor(true, members.subList(0, 2), Duration.ZERO);
     assertEquals("", codes(), "the member was removed");
+  }
+
+  private void evaluateStandby(StandbyState.Role role, @Nullable String problem, int from, int to) {
+    var status = new Standby.Status(1, 1, new StandbyState(role, 2, 3, null, 0), null, problem);
+    for (long period = from; period <= to; period++) {
+      rules.standby(status, period * HealthEvaluator.PERIOD.toNanos());
+    }
+  }
+
+  @Test
+  void standbyThatKeepsFailingNamesTheCause() {
+    int periods = (int) AlarmRules.STANDBY_STALLED.dividedBy(HealthEvaluator.PERIOD);
+    evaluateStandby(StandbyState.Role.COPYING, "no trusted CA", 1, periods - 1);
+    assertEquals("", codes());
+    evaluateStandby(StandbyState.Role.COPYING, "no trusted CA", periods, periods + 2);
+    assertEquals("standby_stalled", codes());
+    assertTrue(message().endsWith(" s: no trusted CA"), message());
+    evaluateStandby(StandbyState.Role.COPYING, null, periods + 3, periods + 3);
+    assertEquals("", codes());
+    evaluateStandby(StandbyState.Role.PROMOTED, "not reached", periods + 4, 3 * periods);
+    assertEquals("", codes());
   }
 
   @Test

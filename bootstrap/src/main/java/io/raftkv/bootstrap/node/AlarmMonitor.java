@@ -7,6 +7,7 @@ import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.Cluster.Member;
 import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.api.admin.NodeCondition;
+import io.raftkv.application.api.admin.Standby;
 import io.raftkv.application.api.admin.StoreStatistics;
 import io.raftkv.application.clock.StoreClock;
 import io.raftkv.application.group.Group;
@@ -60,6 +61,7 @@ final class AlarmMonitor {
   private final StoreBudget budget;
   private final HeapBudget heap;
   private final Backups backupState;
+  private final Standby standby;
   private final StoreClock time;
   private final NodeState state;
   private final LatestCondition condition;
@@ -89,6 +91,7 @@ final class AlarmMonitor {
       HeapBudget heap,
       ReportedSettings settings,
       Backups backupState,
+      Standby standby,
       StoreClock time,
       NodeState state,
       MeterRegistry registry,
@@ -110,6 +113,7 @@ final class AlarmMonitor {
     this.budget = values.budget();
     this.heap = heap;
     this.backupState = backupState;
+    this.standby = standby;
     this.time = time;
     this.state = state;
     this.condition = condition;
@@ -179,6 +183,7 @@ final class AlarmMonitor {
     rules.masterKey(encryption.problem());
     rules.health(health.status());
     checkLogs();
+    rules.standby(standby.status(), System.nanoTime());
     rules.logOutput(ownsLog ? LogSetup.blockedFor() : Duration.ZERO);
     boolean avoidsLeading = compare();
     rules.service(
@@ -248,8 +253,8 @@ final class AlarmMonitor {
   }
 
   private long knownMillis() {
-    StandbyState standby = groups.cluster().role().state();
-    return standby != null && standby.isStandby() ? standby.completeMillis() : Long.MAX_VALUE;
+    StandbyState role = groups.cluster().role().state();
+    return role != null && role.isStandby() ? role.completeMillis() : Long.MAX_VALUE;
   }
 
   /**

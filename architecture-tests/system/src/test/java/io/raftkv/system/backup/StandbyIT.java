@@ -98,6 +98,30 @@ final class StandbyIT {
   }
 
   @Test
+  void aStandbyWithoutItsPrimaryRaisesAnAlarm() throws Exception {
+    InProcessNode eastNode = start(eastPort, westPort);
+    var _ = start(westPort, eastPort);
+    expect(201, east.put("copied", "first"));
+    expect(200, west.post("/admin/standby/follow", ""));
+    await(west, "/keys/copied", "first");
+
+    stop(eastNode);
+    Await.until(
+        Duration.ofMinutes(1),
+        "the alarm names the primary",
+        () ->
+            west.get("/cluster/nodes")
+                .body()
+                .matches("(?s).*standby_stalled.*:" + eastPort + ".*"));
+
+    var _ = start(eastPort, westPort);
+    Await.until(
+        NodeClient.TIMEOUT,
+        "the alarm ends",
+        () -> !west.get("/cluster/nodes").body().contains("standby_stalled"));
+  }
+
+  @Test
   void sitesChangeRoles() throws Exception {
     InProcessNode eastNode = start(eastPort, westPort);
     InProcessNode westNode = start(westPort, eastPort);

@@ -203,6 +203,7 @@ final class MessagesTest {
             case CUT_OFF -> "cluster.SickNodesIT#aNodeThatTakesNoCallsBlamesItsOwnNetwork";
             case SETTINGS_DIFFER, BACKUP_STALLED ->
                 "cluster.SilentFaultsIT#aMemberWithoutTheBackupIsNamedUntilItHasTheSettings";
+            case STANDBY_STALLED -> "backup.StandbyIT#aStandbyWithoutItsPrimaryRaisesAnAlarm";
             case CLOCKS_DISAGREE -> "cluster.SilentFaultsIT#twoClocksDisagreeUntilTheWrongOneIsSet";
             case GROUP_STALLED -> "cluster.SilentFaultsIT#aShardWithoutAQuorumIsNamed";
             case VOTE_WITHHELD -> "cluster.SilentFaultsIT#aMovedMemberVotesOnceTheMoveIsConfirmed";
