@@ -9,6 +9,8 @@ import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.changelog.ChangeCodec;
 import io.raftkv.application.port.changelog.ChangeFrame;
 import io.raftkv.application.port.changelog.ChangeSource;
+import io.raftkv.bootstrap.config.EncryptionSettings;
+import io.raftkv.bootstrap.http.MemberSettingsQuery;
 import io.raftkv.bootstrap.http.NodeResponse;
 import io.raftkv.domain.changelog.ChangeBatch;
 import io.raftkv.domain.changelog.ChangePosition;
@@ -17,6 +19,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.HexFormat;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
 /** The cluster of the other site, through its routes below {@code /admin/standby}. */
@@ -24,6 +28,7 @@ public final class HttpChangeSource implements ChangeSource {
   /** A node is silent while it writes its backup. */
   private static final Duration BASE_SILENCE = Duration.ofMinutes(5);
 
+  private static final Logger LOG = LogManager.getLogger(HttpChangeSource.class);
   private static final HexFormat HEX = HexFormat.of();
 
   private final ChangeCodec codec = new ChangeLogCodec();
@@ -31,12 +36,17 @@ public final class HttpChangeSource implements ChangeSource {
   private final PeerSite anonymous;
   private final Duration silence;
 
+  /** Whether this node stores plain data, and has not warned that the other site does not. */
+  private volatile boolean comparesEncryption;
+
   /**
    * Creates the source.
    *
    * @param silence the time after which a silent node is left for the next one
+   * @param encrypts whether this node encrypts its files
    */
-  public HttpChangeSource(PeerSite site, Duration silence) {
+  public HttpChangeSource(PeerSite site, Duration silence, boolean encrypts) {
+    this.comparesEncryption = !encrypts;
     this.site = site;
     this.anonymous = site.withoutApiKey();
     this.silence = silence;
@@ -63,6 +73,12 @@ public final class HttpChangeSource implements ChangeSource {
 
   @Override
   public Backup base(long storeId) throws IOException {
+    if (comparesEncryption && otherSiteEncrypts()) {
+      comparesEncryption = false;
+      LOG.warn(
+          "the other site encrypts its files, but this site stores its copy in plain text; set"
+              + " encryption.key on the nodes of this site, too");
+    }
     return site.call(
         "/admin/standby/base",
         null,
@@ -71,6 +87,16 @@ public final class HttpChangeSource implements ChangeSource {
           ChangeBatch head = batch(response.body());
           return new Download(head.storeId(), head.to(), head.completeMillis(), response.body());
         });
+  }
+
+  private boolean otherSiteEncrypts() {
+    try {
+      return site.call("/cluster/nodes", null, silence, MemberSettingsQuery::read).values().stream()
+          .anyMatch(
+              settings -> !settings.getOrDefault(EncryptionSettings.KEY.name(), "").isEmpty());
+    } catch (IOException _) {
+      return false; // the request for the copy reports the failure, and the next copy asks again
+    }
   }
 
   @Override

@@ -97,6 +97,7 @@ interface SitesModule {
             urls,
             configuration.value(StandbySettings.API_KEY),
             () -> StandbyTls.sockets(configuration)),
-        PEER_SILENCE);
+        PEER_SILENCE,
+        EncryptionSettings.isEnabled(configuration));
   }
 }

@@ -31,7 +31,8 @@ public final class MemberSettingsQuery {
         .sendAsync(MemberSettingsQuery::read);
   }
 
-  private static Map<String, Map<String, String>> read(NodeResponse response) throws IOException {
+  /** Returns the settings in a response to {@code GET /cluster/nodes}, by member. */
+  public static Map<String, Map<String, String>> read(NodeResponse response) throws IOException {
     if (response.status() != HttpURLConnection.HTTP_OK) {
       response.body().close();
       throw new IOException("it responds with " + response.status());
