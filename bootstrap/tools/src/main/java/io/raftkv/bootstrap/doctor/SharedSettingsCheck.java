@@ -27,10 +27,13 @@ final class SharedSettingsCheck implements Check {
     members.put(own, SharedSettings.of(configuration, _ -> "")); // the next start counts
     if (members.size() == 1) {
       return List.of(
-          Finding.ok(
-              SUBJECT,
-              "not checked: no other member tells its settings; with access control, that needs"
-                  + " auth.admin_key"));
+          runningNodes.others().isEmpty()
+              ? Finding.ok(SUBJECT, "not checked: no other member runs, or tells its settings")
+              : Finding.warn(
+                  SUBJECT,
+                  "not checked: the running members do not tell their settings",
+                  "set auth.admin_key to an admin's API key, at a standby one of the primary;"
+                      + " members before 1.3.0 tell none"));
     }
     List<SettingDifference> differences = SharedSettings.differences(members);
     members.remove(own);

@@ -57,6 +57,16 @@ final class NetworkChecksTest {
   }
 
   @Test
+  void settingsThatRunningMembersDoNotTellAreNotFine() {
+    var running = List.of(new RunningNodes.Node("n2:8080", Duration.ZERO, List.of()));
+    Configuration own = Checked.configuration();
+    Check beside = new SharedSettingsCheck(own, new FixedRunningNodes(false, running));
+    Check alone = new SharedSettingsCheck(own, new FixedRunningNodes(false, List.of()));
+    assertEquals(Finding.Level.WARN, beside.check().getFirst().level());
+    assertEquals(Finding.Level.OK, alone.check().getFirst().level());
+  }
+
+  @Test
   void aUsedPortIsAFailureUnlessOurServerUsesIt() throws IOException {
     try (ServerSocket taken = listen()) {
       Configuration configuration = withPort(taken.getLocalPort());

@@ -37,8 +37,9 @@ record InheritedSettings(Map<String, String> texts, List<String> notes) {
             new InheritedSettings(
                 Map.of(),
                 List.of(
-                    "No member has told its settings. Add those that you have given the others,"
-                        + " such as backup.to; raftkv doctor compares them")));
+                    "No member has told its settings: none answers, or the admin key in the folder secrets"
+                        + " is no longer valid, as at a standby. Add the settings that you have given the others,"
+                        + " such as backup.to and those of standby; raftkv doctor compares them")));
   }
 
   /** Takes the settings that most of these members have. */
@@ -62,6 +63,11 @@ record InheritedSettings(Map<String, String> texts, List<String> notes) {
           "Taken from the members: "
               + String.join(", ", texts.keySet())
               + ". The new machine needs the files, folders and credentials that these name");
+    }
+    if (texts.getOrDefault("standby.peer", "").contains("https:")) {
+      notes.add(
+          "Add standby.ca_file, standby.cert_file and standby.key_file yourself if the members have"
+              + " them: without them, this node may not reach the other site");
     }
     notes.add(
         "auth.jwt_secret and raft.cluster_token come from the folder secrets. If you have replaced"

@@ -27,4 +27,10 @@ final class InheritedSettingsTest {
     assertTrue(inherited.notes().get(1).startsWith("Add standby.api_key yourself"));
     assertTrue(inherited.notes().get(2).startsWith("auth.jwt_secret and raft.cluster_token"));
   }
+
+  @Test
+  void theFilesForAnotherSiteWithTlsAreNamed() {
+    var inherited = InheritedSettings.of(Map.of("n1", Map.of("standby.peer", "https://east:8080")));
+    assertTrue(inherited.notes().get(1).startsWith("Add standby.ca_file"), inherited::toString);
+  }
 }
