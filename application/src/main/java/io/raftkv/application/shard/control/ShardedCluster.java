@@ -64,7 +64,7 @@ public final class ShardedCluster implements Cluster {
     List<Shard> needing = view.needing(nodeId);
     ChangeReply reply = null;
     if (view.node(nodeId) != null && !needing.isEmpty()) {
-      reply = refusal(nodeId, needing, view.silentHolders(needing.getFirst(), nodeId));
+      reply = refusal(nodeId, needing, view.silentHolders(needing, nodeId));
     } else if (view.node(nodeId) != null
         && view.withUnknownVoters().stream()
             .anyMatch(shard -> stats.mayHaveReplica(nodeId, shard))) {

@@ -164,10 +164,12 @@ public final class ClusterView {
         .toList();
   }
 
-  /** Returns the nodes besides the given one that have or get the shard, but do not answer. */
-  public List<String> silentHolders(Shard shard, String besides) {
-    return Stream.concat(holders(shard).stream(), shard.replicas().keySet().stream())
-        .filter(id -> !id.equals(besides) && !answers(id))
+  /** Returns the members besides the given one that have or get the shards, but do not answer. */
+  public List<String> silentHolders(List<Shard> shards, String besides) {
+    return shards.stream()
+        .flatMap(
+            shard -> Stream.concat(holders(shard).stream(), shard.replicas().keySet().stream()))
+        .filter(id -> !id.equals(besides) && node(id) != null && !answers(id))
         .distinct()
         .sorted()
         .toList();

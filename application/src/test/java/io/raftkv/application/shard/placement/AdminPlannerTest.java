@@ -207,9 +207,12 @@ final class AdminPlannerTest {
     cluster.setReachable("n2", false);
     assertEquals(cluster.map().all(), cluster.clusterView().needing("n1"));
     assertEquals(List.of(), cluster.clusterView().needing("n2"));
-    Shard needy = cluster.map().all().getFirst();
+    List<Shard> needy = cluster.map().all();
     assertEquals(List.of("n2"), cluster.clusterView().silentHolders(needy, "n1"));
     assertEquals(List.of(), cluster.clusterView().silentHolders(needy, "n2"));
+    var left = cluster.clusterView().nodes().stream().filter(ClusterView.Node::answers).toList();
+    ClusterView afterRemoval = new ClusterView(left, cluster.map(), Map.of());
+    assertEquals(List.of(), afterRemoval.silentHolders(needy, "n1"));
     cluster.execute(planner -> planner.drain("n1"));
     assertEquals(List.of(), cluster.clusterView().needing("n1"));
   }
