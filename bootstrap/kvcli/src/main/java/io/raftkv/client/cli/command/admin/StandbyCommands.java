@@ -1,6 +1,7 @@
 package io.raftkv.client.cli.command.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.raftkv.client.cli.context.CliContext;
 import io.raftkv.client.cli.io.TerminalText;
 import io.raftkv.client.cli.transport.HttpTransport;
@@ -132,9 +133,7 @@ public final class StandbyCommands {
 
     @Override
     public void run() {
-      if (!yes || !force) {
-        warnAndAsk(status());
-      }
+      warnAndAsk(yes && force ? MissingNode.getInstance() : status());
       JsonNode reply = change("/promote?force=" + force + (now ? "&now=true" : ""));
       String text = "This cluster is the primary, at revision " + reply.path("revision").asLong();
       if (force && reply.has("had_writes_until")) {

@@ -8,12 +8,13 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class StandbyCommandsTest {
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aPlannedPromotionWarnsIfItEndsTheHistory(boolean ownRevisions) throws IOException {
+  @CsvSource({"false, false, false", "true, false, true", "false, true, true"})
+  void aPromotionWarnsIfItEndsTheHistory(boolean ownRevisions, boolean force, boolean warns)
+      throws IOException {
     String status =
         "{\"role\":\"following\",\"revision\":3,\"own_revisions\":" + ownRevisions + "}";
     try (CannedServer server = CannedServer.http("127.0.0.1", status)) {
@@ -23,9 +24,10 @@ final class StandbyCommandsTest {
               Map.of("RAFTKV_SERVER", "127.0.0.1:" + server.port()),
               "standby",
               "promote",
-              "--yes");
+              "--yes",
+              "--force=" + force);
       assertEquals("This cluster is the primary, at revision 3\n", ended.out());
-      assertEquals(ownRevisions, ended.err().contains("ends the history"), ended::toString);
+      assertEquals(warns, ended.err().contains("ends the history"), ended::toString);
     }
   }
 }
