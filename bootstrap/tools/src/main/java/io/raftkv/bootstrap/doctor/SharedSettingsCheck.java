@@ -32,7 +32,7 @@ final class SharedSettingsCheck implements Check {
               : Finding.warn(
                   SUBJECT,
                   "not checked: the running members do not tell their settings",
-                  "set auth.admin_key to an admin's API key, at a standby one of the primary;"
+                  "wait until the cluster serves, and set auth.admin_key to an admin's API key, at a standby one of the primary;"
                       + " members before 1.3.0 tell none"));
     }
     List<SettingDifference> differences = SharedSettings.differences(members);
