@@ -60,6 +60,7 @@ final class GuardedReplica implements GroupsService.Replica {
   private final PeerHandler handler;
   private final SafetyCheck safety;
   private final LeaderCheck leaders;
+  private final NoticeFilter notices;
   private final Collection<GuardedReplica> ofNode;
   private final ApplyBacklog backlog;
 
@@ -107,6 +108,7 @@ final class GuardedReplica implements GroupsService.Replica {
     this.handler = handler;
     this.safety = safety;
     this.leaders = leaders;
+    this.notices = new NoticeFilter(division);
     this.ofNode = ofNode;
   }
 
@@ -180,7 +182,7 @@ final class GuardedReplica implements GroupsService.Replica {
         throw new IOException("the group restarts");
       }
       leaders.check(request);
-      return server.installSnapshot(request);
+      return server.installSnapshot(notices.filter(request));
     } finally {
       handled.complete(true);
     }

@@ -59,6 +59,40 @@ final class FollowerMembersTest extends ReplicaTestCase {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "of a deposed leader, 1, 0, 2",
+    "of a deposed leader with members that were never committed, 1, 100, 2",
+    "that its leader's later members have overtaken, 2, 0, 2",
+    "of the leader with later members, 2, 100, 100",
+    "of a new leader that lacks the last members, 3, 0, 0"
+  })
+  void afterANotice(String name, long term, long index, long expected) throws Exception {
+    when(events.fetchSnapshot(any(), anyLong())).thenReturn(new CompletableFuture<>());
+    try (Replica replica = create(Duration.ofHours(1))) {
+      var three =
+          append(2)
+              .addEntries(first(2))
+              .addEntries(first(2).setIndex(1))
+              .addEntries(first(2).setIndex(2));
+      assertEquals(AppendResult.SUCCESS, send(three));
+
+      endpoint().installSnapshot(noticeWithMembers(term, index));
+
+      assertEquals(expected, divisionOf(replica).getRaftConf().getLogEntryIndex(), name);
+    }
+  }
+
+  @Test
+  void aLateNoticeDoesNotUndoTheMembersOfALaterOne() throws Exception {
+    when(events.fetchSnapshot(any(), anyLong())).thenReturn(new CompletableFuture<>());
+    try (Replica replica = create(Duration.ofHours(1))) {
+      endpoint().installSnapshot(noticeWithMembers(1, 100));
+      endpoint().installSnapshot(noticeWithMembers(1, 50));
+      assertEquals(100, divisionOf(replica).getRaftConf().getLogEntryIndex());
+    }
+  }
+
   /** A replica that has lost its list of members would take that file for the present list. */
   @Test
   void theFirstMembersGetNoFileOfTheirOwn() throws Exception {
@@ -99,7 +133,7 @@ final class FollowerMembersTest extends ReplicaTestCase {
       var two = append(1).addEntries(first(1)).addEntries(first(1).setIndex(1));
       assertEquals(AppendResult.SUCCESS, send(two.setLeaderCommit(0)));
       writes.get();
-      var notice = new FutureTask<>(() -> endpoint().installSnapshot(noticeWithMembers()));
+      var notice = new FutureTask<>(() -> endpoint().installSnapshot(noticeWithMembers(1, 100)));
       Thread sender = Thread.ofPlatform().daemon().start(notice);
       while (sender.isAlive() && !waitsToStoreMembers(sender)) {
         LockSupport.parkNanos(1_000_000);
@@ -112,14 +146,14 @@ final class FollowerMembersTest extends ReplicaTestCase {
     verify(events, never()).logFailed(any());
   }
 
-  private InstallSnapshotRequestProto noticeWithMembers() {
+  private InstallSnapshotRequestProto noticeWithMembers(long term, long index) {
     return InstallSnapshotRequestProto.newBuilder()
         .setServerRequest(header())
-        .setLeaderTerm(1)
+        .setLeaderTerm(term)
         .setNotification(
             NotificationProto.newBuilder()
                 .setFirstAvailableTermIndex(TermIndex.valueOf(1, 150).toProto()))
-        .setLastRaftConfigurationLogEntryProto(first(1).setIndex(100))
+        .setLastRaftConfigurationLogEntryProto(first(1).setIndex(index))
         .build();
   }
 
