@@ -302,7 +302,7 @@ final class ProposalRouter {
     if (!share.admits(bytes)) {
       return CompletableFuture.completedFuture(new Submitted.Overloaded());
     }
-    CommandBatch admitted = batch.withLeaderTime(clock.millis());
+    CommandBatch admitted = clock.stamp(batch);
     CompletableFuture<Submitted> result =
         merger.submit(
             admitted,

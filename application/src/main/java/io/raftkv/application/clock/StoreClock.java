@@ -67,6 +67,10 @@ public final class StoreClock implements StoreTime {
   private volatile long steadyFromMicros;
   private volatile boolean isConfirmed;
   private volatile long startLogMillis;
+
+  /** The monotonic time until which this node answers for deadlines that it has moved back. */
+  private volatile long shortenedUntilMicros = Long.MIN_VALUE;
+
   private volatile Bounds bounds = Bounds.NONE;
   private long settledMicros; // guarded by this
   private long settledMillis; // guarded by this
@@ -250,6 +254,19 @@ public final class StoreClock implements StoreTime {
     Offset majority =
         peers.of(voters.get(), new Offset(offset, offset), elapsedMicros()).ofMajority();
     return majority == null || isShared ? 0 : majority.excessOf(offset) / 1_000;
+  }
+
+  /**
+   * Returns the batch with this leader's time. If the batch is far ahead, its deadlines are moved
+   * back. This node may be the one that is wrong, just after a pause of its machine, so its next
+   * jump then counts as a {@link Correction}.
+   */
+  public CommandBatch stamp(CommandBatch batch) {
+    long now = millis();
+    if (batch.proposedAtMillis() >= now + CommandBatch.CLOCKS_APART_MILLIS) {
+      shortenedUntilMicros = elapsedMicros() + LASTING_MICROS;
+    }
+    return batch.withLeaderTime(now);
   }
 
   /** Returns the time of the wall clock, for a report to other nodes. */
@@ -483,7 +500,10 @@ public final class StoreClock implements StoreTime {
     isPeerCorrecting = clocks.others().values().stream().anyMatch(PeerClocks.Reading::isCorrecting);
     if (clocks.hasMajority()) {
       // A node that only catches up after its own pause has had no doubt, or only for a moment.
-      boolean counts = !wasConfirmed || before.doubtSinceMicros() <= now - TOLERANCE_MICROS;
+      boolean counts =
+          !wasConfirmed
+              || before.doubtSinceMicros() <= now - TOLERANCE_MICROS
+              || now < shortenedUntilMicros;
       if (counts && lastEarliest != null && stores.least() - lastEarliest > micros(PRECISION)) {
         addCorrection(stores.least() - lastEarliest, stores.least(), now);
       }

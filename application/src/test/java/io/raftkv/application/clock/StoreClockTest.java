@@ -5,6 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.CommandBatch;
+import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.Value;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -447,6 +452,19 @@ final class StoreClockTest {
     machine("n2").lost = HOUR;
     run(2 * SECOND);
     running.values().forEach(one -> assertEquals(0, one.correctedMillis()));
+  }
+
+  @Test
+  void aPausedLeaderCorrectsTheDeadlinesThatItHasMovedBack() {
+    startThree();
+    run(SECOND);
+    Machine leader = machine("n2");
+    leader.lost = HOUR;
+    var put = new Command.Put(Key.of("a"), Value.EMPTY, now + MINUTE, Precondition.NONE);
+    CommandBatch stamped = leader.clock.stamp(new CommandBatch(now, List.of(put)));
+    assertEquals((double) (now - HOUR), (double) stamped.proposedAtMillis(), 2);
+    run(2 * SECOND);
+    assertEquals((double) HOUR, (double) leader.correctedMillis(), 5);
   }
 
   @Test

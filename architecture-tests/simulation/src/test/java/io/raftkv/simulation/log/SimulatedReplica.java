@@ -297,7 +297,7 @@ public final class SimulatedReplica implements Replication, ReplicatedLog {
 
   private CompletableFuture<Optional<AppendReply>> propose(CommandBatch batch) {
     return clock.settle()
-        ? propose(batch.withLeaderTime(clock.millis()), null)
+        ? propose(clock.stamp(batch), null)
         : CompletableFuture.completedFuture(Optional.empty());
   }
 
