@@ -68,8 +68,11 @@ public final class StoreClock implements StoreTime {
   private volatile boolean isConfirmed;
   private volatile long startLogMillis;
 
-  /** The monotonic time until which this node answers for deadlines that it has moved back. */
-  private volatile long shortenedUntilMicros = Long.MIN_VALUE;
+  /**
+   * The monotonic time until which every forward jump counts as a {@link Correction}, because this
+   * node may have stored deadlines that are too early.
+   */
+  private volatile long correctsUntilMicros = Long.MIN_VALUE;
 
   private volatile Bounds bounds = Bounds.NONE;
   private long settledMicros; // guarded by this
@@ -264,7 +267,7 @@ public final class StoreClock implements StoreTime {
   public CommandBatch stamp(CommandBatch batch) {
     long now = millis();
     if (batch.proposedAtMillis() >= now + CommandBatch.CLOCKS_APART_MILLIS) {
-      shortenedUntilMicros = elapsedMicros() + LASTING_MICROS;
+      correctsUntilMicros = elapsedMicros() + LASTING_MICROS;
     }
     return batch.withLeaderTime(now);
   }
@@ -443,6 +446,7 @@ public final class StoreClock implements StoreTime {
           && millis * 1_000 - now <= majority.most() + TOLERANCE_MICROS
           && majority.most() > course.offset()) {
         course = new Course(majority.most(), 0, now);
+        correctsUntilMicros = now + LASTING_MICROS;
         steadyFromMicros = now + micros(IN_FLIGHT);
       }
     }
@@ -503,7 +507,7 @@ public final class StoreClock implements StoreTime {
       boolean counts =
           !wasConfirmed
               || before.doubtSinceMicros() <= now - TOLERANCE_MICROS
-              || now < shortenedUntilMicros;
+              || now < correctsUntilMicros;
       if (counts && lastEarliest != null && stores.least() - lastEarliest > micros(PRECISION)) {
         addCorrection(stores.least() - lastEarliest, stores.least(), now);
       }

@@ -29,11 +29,16 @@ import org.junit.jupiter.api.Timeout;
  * and no ended credential works. A seed draws the faults of the clocks.
  */
 class ClockSimulationTest {
+  /** A seed in which a key is written just before a shard's log proves the start's time wrong. */
+  private static final long SHARD_DECIDES = 8_869_491_427_861L;
+
   @Test
   @Timeout(value = 1, unit = TimeUnit.DAYS) // -Draftkv.seconds is free
   void noKeyEndsEarlyAndNoEndedCredentialWorks() {
     Map<String, Long> counts = new TreeMap<>();
-    Seeds.forEach(LongStream.rangeClosed(1, 12), seed -> run(seed, counts));
+    Seeds.forEach(
+        LongStream.concat(LongStream.rangeClosed(1, 12), LongStream.of(SHARD_DECIDES)),
+        seed -> run(seed, counts));
     System.out.println(counts);
     if (Seeds.areFixed()) {
       Stream.concat(
