@@ -37,7 +37,7 @@ public final class AlarmRules {
   /** The time after which an output of the log counts as blocked. */
   static final Duration LOG_BLOCKED = Duration.ofSeconds(5);
 
-  /** The time for which a standby may fail to follow. A restart of the primary takes less. */
+  /** The time for which a standby may fail to follow without an alarm. */
   static final Duration STANDBY_STALLED = Duration.ofSeconds(15);
 
   private static final long MIB = 1 << 20;

@@ -302,6 +302,21 @@ final class StoreClockTest {
   }
 
   @Test
+  void aJumpToTheTimeOfAShardsLogCorrectsTheDeadlinesEvenIfItComesAtOnce() {
+    voters = THREE;
+    log = now - 2 * DAY;
+    List<Machine> first = List.of(start("n1", 0), start("n2", -DAY));
+    run(SECOND);
+    assertAllAhead(-DAY);
+
+    first.forEach(one -> one.clock.noteLog(now - MINUTE));
+    machine("n2").error = 0;
+    run(SECOND);
+    assertAllAhead(0);
+    first.forEach(one -> assertEquals((double) DAY, (double) one.correctedMillis(), 5));
+  }
+
+  @Test
   void aMemberHasNoTimeUntilItKnowsAMajorityAndItsLog() {
     voters = THREE;
     log = StoreClock.UNKNOWN;
