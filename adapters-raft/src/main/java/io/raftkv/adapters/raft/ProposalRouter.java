@@ -295,14 +295,14 @@ final class ProposalRouter {
    * own is ahead, or far behind.
    */
   private CompletableFuture<Submitted> submit(CommandBatch batch, ByteBuffer encoded) {
-    if (!clock.settle()) { // until the other members have reported their clocks
+    CommandBatch admitted = clock.settle() ? clock.stamp(batch).orElse(null) : null;
+    if (admitted == null) { // until the other members have reported their clocks
       return CompletableFuture.completedFuture(new Submitted.NotLeader());
     }
     int bytes = encoded.remaining();
     if (!share.admits(bytes)) {
       return CompletableFuture.completedFuture(new Submitted.Overloaded());
     }
-    CommandBatch admitted = clock.stamp(batch);
     CompletableFuture<Submitted> result =
         merger.submit(
             admitted,

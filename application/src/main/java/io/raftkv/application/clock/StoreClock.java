@@ -7,6 +7,7 @@ import java.time.InstantSource;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -59,6 +60,7 @@ public final class StoreClock implements StoreTime {
   private final long originNanos;
   private final boolean trustsWall;
   private final PeerClocks peers;
+  private final LeadCheck leadCheck = new LeadCheck();
   private volatile Supplier<List<String>> voters;
   private volatile LongSupplier logMillis = () -> 0;
   private volatile Course course;
@@ -69,8 +71,8 @@ public final class StoreClock implements StoreTime {
   private volatile long startLogMillis;
 
   /**
-   * The monotonic time until which every forward jump counts as a {@link Correction}, because this
-   * node may have stored deadlines that are too early.
+   * The monotonic time until which every forward jump counts as a {@link Correction}, because a
+   * shard's log has shown that this node has given deadlines by too early a time.
    */
   private volatile long correctsUntilMicros = Long.MIN_VALUE;
 
@@ -260,16 +262,22 @@ public final class StoreClock implements StoreTime {
   }
 
   /**
-   * Returns the batch with this leader's time. If the batch is far ahead, its deadlines are moved
-   * back. This node may be the one that is wrong, just after a pause of its machine, so its next
-   * jump then counts as a {@link Correction}.
+   * Returns the batch with this leader's time; empty if the batch must be offered again later. The
+   * deadlines of a batch that is far ahead are moved back, but only after a {@link LeadCheck}.
    */
-  public CommandBatch stamp(CommandBatch batch) {
-    long now = millis();
-    if (batch.proposedAtMillis() >= now + CommandBatch.CLOCKS_APART_MILLIS) {
-      correctsUntilMicros = elapsedMicros() + LASTING_MICROS;
+  public Optional<CommandBatch> stamp(CommandBatch batch) {
+    long now = elapsedMicros();
+    long own = millis();
+    CommandBatch stamped = batch.withLeaderTime(own);
+    if (trustsWall
+        || batch.proposedAtMillis() < own + CommandBatch.CLOCKS_APART_MILLIS
+        || stamped.commands().equals(batch.commands())) {
+      return Optional.of(stamped);
     }
-    return batch.withLeaderTime(now);
+    VoterClocks clocks = peers.of(voters.get(), readWall(), now);
+    return leadCheck.passes(batch.proposedAtMillis(), own, clocks, now)
+        ? Optional.of(stamped)
+        : Optional.empty();
   }
 
   /** Returns the time of the wall clock, for a report to other nodes. */

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,13 @@ import org.jspecify.annotations.Nullable;
 record VoterClocks(int voters, @Nullable Offset ownWall, Map<String, Reading> others) {
   private int majority() {
     return voters / 2 + 1;
+  }
+
+  /** Returns these clocks without the readings that were asked for up to this monotonic time. */
+  VoterClocks askedAfter(long micros) {
+    Map<String, Reading> later = new TreeMap<>(others);
+    later.values().removeIf(reading -> reading.askedMicros() <= micros);
+    return new VoterClocks(voters, ownWall, later);
   }
 
   private List<Offset> walls() {

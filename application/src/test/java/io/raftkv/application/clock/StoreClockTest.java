@@ -2,6 +2,7 @@ package io.raftkv.application.clock;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,6 +16,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -469,17 +471,78 @@ final class StoreClockTest {
     running.values().forEach(one -> assertEquals(0, one.correctedMillis()));
   }
 
-  @Test
-  void aPausedLeaderCorrectsTheDeadlinesThatItHasMovedBack() {
+  private void pauseForAnHour(Machine machine) {
+    now += HOUR;
+    machine.lost += HOUR;
+    machine.error -= HOUR;
+  }
+
+  /** Returns a batch of this time with a key that lives for a minute. */
+  private static CommandBatch putForAMinute(long at) {
+    var put = new Command.Put(Key.of("a"), Value.EMPTY, at + MINUTE, Precondition.NONE);
+    return new CommandBatch(at, List.of(put));
+  }
+
+  /** Returns the true time for which the key of a batch with this lead lives; empty if it waits. */
+  private Optional<Long> secondsToLive(Machine leader, long lead) {
+    return leader
+        .clock
+        .stamp(putForAMinute(now + lead))
+        .map(batch -> assertInstanceOf(Command.Put.class, batch.commands().getFirst()))
+        .map(put -> Math.round((put.deadlineMillis() - now) / 1_000.0));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aPausedLeaderMovesNoDeadlineBack(boolean hasWallStoodStill) {
     startThree();
-    run(SECOND);
     Machine leader = machine("n2");
-    leader.lost = HOUR;
-    var put = new Command.Put(Key.of("a"), Value.EMPTY, now + MINUTE, Precondition.NONE);
-    CommandBatch stamped = leader.clock.stamp(new CommandBatch(now, List.of(put)));
-    assertEquals((double) (now - HOUR), (double) stamped.proposedAtMillis(), 2);
+    for (int pause = 0; pause < 2; pause++) {
+      run(SECOND);
+      pauseForAnHour(leader);
+      leader.error = hasWallStoodStill ? leader.error : 0;
+      assertEquals(Optional.empty(), secondsToLive(leader, 0));
+      run(2 * SECOND);
+      assertEquals(Optional.of(60L), secondsToLive(leader, 0));
+      assertEquals(0, leader.correctedMillis());
+    }
+  }
+
+  @Test
+  void aLeaderMovesDeadlinesBackOnceAMajorityHasConfirmedItsTimeAnew() {
+    startThree();
+    Machine leader = machine("n2");
+    assertEquals(Optional.empty(), secondsToLive(leader, DAY));
+    run(SECOND);
+    assertEquals(Optional.of(60L), secondsToLive(leader, DAY));
+
+    pauseForAnHour(leader);
+    assertEquals(Optional.empty(), secondsToLive(leader, 0));
+  }
+
+  @Test
+  void aLeaderHoldsBackNoBatchWithoutADeadline() {
+    startThree();
+    var put = new Command.Put(Key.of("a"), Value.EMPTY, Command.NO_DEADLINE, Precondition.NONE);
+    assertTrue(machine("n2").clock.stamp(new CommandBatch(now + DAY, List.of(put))).isPresent());
+  }
+
+  @Test
+  void aLeaderWithoutAMajorityForEitherTimeWaitsUntilTheDoubtIsKnown() {
+    startThree();
+    running.remove("n3");
+    Machine leader = machine("n2");
+    pauseForAnHour(leader);
+    for (int second = 0; second < 10; second++) {
+      assertEquals(Optional.empty(), secondsToLive(leader, 0));
+      run(SECOND);
+    }
+    assertEquals(Optional.of(60L - 3_600), secondsToLive(leader, 0));
+
+    running.remove("n2");
+    start("n3", 0);
     run(2 * SECOND);
-    assertEquals((double) HOUR, (double) leader.correctedMillis(), 5);
+    assertEquals((double) HOUR, (double) machine("n1").correctedMillis(), 5);
   }
 
   @Test

@@ -296,8 +296,9 @@ public final class SimulatedReplica implements Replication, ReplicatedLog {
   }
 
   private CompletableFuture<Optional<AppendReply>> propose(CommandBatch batch) {
-    return clock.settle()
-        ? propose(clock.stamp(batch), null)
+    CommandBatch admitted = clock.settle() ? clock.stamp(batch).orElse(null) : null;
+    return admitted != null
+        ? propose(admitted, null)
         : CompletableFuture.completedFuture(Optional.empty());
   }
 
