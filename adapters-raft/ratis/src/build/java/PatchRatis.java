@@ -155,7 +155,8 @@ final class PatchRatis {
     redirect(worker, "run", "DataBlockingQueue.poll", workers);
     redirect(worker, "run", "SegmentedRaftLog$Task.failed", workers);
     redirect(worker, "close", "ConcurrentUtils.shutdownAndWait", workers);
-    clear(ACC_PRIVATE, worker, "server", "workerThreadExecutor");
+    redirect(worker, "flushIfNecessary", "SegmentedRaftLogWorker.flushOutStream", workers);
+    clear(ACC_PRIVATE, worker, "server", "workerThreadExecutor", "out", "raftLogMetrics");
   }
 
   private void patchEntries() {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.server.impl.GroupThreads;
 import org.apache.ratis.util.ConcurrentUtils;
 import org.apache.ratis.util.DataBlockingQueue;
@@ -79,6 +80,16 @@ final class LogWorkers {
   static void failed(SegmentedRaftLog.Task task, IOException error, SegmentedRaftLogWorker worker) {
     worker.hooks.hasFailed = true;
     task.failed(error);
+  }
+
+  /**
+   * Writes and syncs the gathered entries. Ratis stops its timer even if that fails, but the node
+   * takes the timer's end as the sign that the entries are on disk.
+   */
+  static void flushOutStream(SegmentedRaftLogWorker worker) throws IOException {
+    Timekeeper.Context timer = worker.raftLogMetrics.getSyncTimer().time();
+    worker.out.flush();
+    var _ = timer.stop();
   }
 
   /** Waits for a worker that has been told to end, unless this thread is the worker. */
