@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.raftkv</groupId>
   <artifactId>raftkv</artifactId>
-  <version>1.3.0</version>
+  <version>2.0.0</version>
   <packaging>pom</packaging>
   <name>RaftKV</name>
   <description>A distributed key-value store for configuration, coordination, sessions and metadata.</description>

@@ -1,5 +1,5 @@
 # Runs .ci/run on each change, and the README's commands on other machines. Every night, and for a tag such as
-# v1.3.0, it runs all slices. A tag then publishes the release; docs/hacking.md has the settings that the first one needs.
+# v2.0.0, it runs all slices. A tag then publishes the release; docs/hacking.md has the settings that the first one needs.
 name: CI
 
 on:

@@ -13,7 +13,7 @@ metadata:
   labels:
     app.kubernetes.io/name: raftkv
     app.kubernetes.io/instance: raftkv
-    app.kubernetes.io/version: "1.3.0"
+    app.kubernetes.io/version: "2.0.0"
 spec:
   podSelector:
     matchLabels:
@@ -38,7 +38,7 @@ metadata:
   labels:
     app.kubernetes.io/name: raftkv
     app.kubernetes.io/instance: raftkv
-    app.kubernetes.io/version: "1.3.0"
+    app.kubernetes.io/version: "2.0.0"
 spec:
   maxUnavailable: 1
   selector:
@@ -55,7 +55,7 @@ metadata:
   labels:
     app.kubernetes.io/name: raftkv
     app.kubernetes.io/instance: raftkv
-    app.kubernetes.io/version: "1.3.0"
+    app.kubernetes.io/version: "2.0.0"
 spec:
   type: ClusterIP
   selector:
@@ -78,7 +78,7 @@ metadata:
   labels:
     app.kubernetes.io/name: raftkv
     app.kubernetes.io/instance: raftkv
-    app.kubernetes.io/version: "1.3.0"
+    app.kubernetes.io/version: "2.0.0"
     app.kubernetes.io/component: peers
 spec:
   clusterIP: None
@@ -100,7 +100,7 @@ metadata:
   labels:
     app.kubernetes.io/name: raftkv
     app.kubernetes.io/instance: raftkv
-    app.kubernetes.io/version: "1.3.0"
+    app.kubernetes.io/version: "2.0.0"
 spec:
   replicas: 3
   serviceName: raftkv-peers
@@ -153,7 +153,7 @@ spec:
               app.kubernetes.io/instance: raftkv
       containers:
         - name: raftkv
-          image: "raftkv:1.3.0"
+          image: "raftkv:2.0.0"
           imagePullPolicy: IfNotPresent
           env:
             - name: POD_NAME

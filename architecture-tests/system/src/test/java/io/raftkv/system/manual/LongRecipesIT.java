@@ -179,7 +179,7 @@ final class LongRecipesIT {
       assertValue(page, 1, "a", "3");
       upgraded.kill();
 
-      page.prepare("rm -r data; raftkv restore --from before-1.3.rkv --data-dir data");
+      page.prepare("rm -r data; raftkv restore --from before-2.0.rkv --data-dir data");
       String shown = String.valueOf(Recipe.toRun("upgrades.md").getLast().shown());
       Path snapshot = folder.resolve(page.prepare("ls data/snapshots/*.rkv").strip());
       ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(snapshot));

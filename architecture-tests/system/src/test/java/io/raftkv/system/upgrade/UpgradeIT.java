@@ -41,25 +41,18 @@ import org.junit.jupiter.api.parallel.Isolated;
  * system property {@code raftkv.upgrade.from} names another commit to begin with.
  */
 @Isolated // five nodes under load need the whole machine
-class UpgradeIT {
+final class UpgradeIT {
   private static final List<String> PREFIXES = List.of("a-", "b-", "c-");
 
   @RegisterExtension final Clusters clusters = new Clusters();
 
   private int serial;
 
-  String from() throws IOException {
-    return EarlierBuild.chosen();
-  }
-
   @Test
   @Timeout(value = 30, unit = TimeUnit.MINUTES) // includes the build
   void everyMixOfVersionsServesAndNoWriteIsLost() throws Exception {
-    Path earlier = EarlierBuild.of(from());
-    // As docs/upgrades.md says: an earlier release accepts a leadership while it stops.
-    ClusterProcesses cluster =
-        clusters.open(
-            new Loopback(), "--raft.election-timeout=1s", "--shards.balance-leaders-every=0");
+    Path earlier = EarlierBuild.of(EarlierBuild.chosen());
+    ClusterProcesses cluster = clusters.open(new Loopback(), "--raft.election-timeout=1s");
     for (int i = 0; i < 5; i++) {
       cluster.add().install(earlier);
     }
@@ -97,7 +90,8 @@ class UpgradeIT {
     }
 
     BankHistory history = bank.finish();
-    System.out.println("an upgrade from " + from() + " under " + load + "; " + history);
+    System.out.println(
+        "an upgrade from " + EarlierBuild.chosen() + " under " + load + "; " + history);
     cluster.nodes().forEach(node -> assertEquals(List.of(), node.raisedAlarms()));
     assertEquals(List.of(), history.violations());
     assertEquals(List.of(), load.badReads());

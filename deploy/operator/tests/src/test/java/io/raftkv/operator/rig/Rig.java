@@ -34,10 +34,10 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  */
 public final class Rig implements BeforeAllCallback, AfterTestExecutionCallback, AfterAllCallback {
   /** A tag of both images, and the chart's default. */
-  public static final String VERSION = "1.3.0";
+  public static final String VERSION = "2.0.0";
 
   /** The only other tag that can be pulled. */
-  public static final String NEXT_VERSION = "1.3.1";
+  public static final String NEXT_VERSION = "2.0.1";
 
   /** The default storage class, whose volumes can grow. */
   public static final String GROWING_CLASS = "growing";
