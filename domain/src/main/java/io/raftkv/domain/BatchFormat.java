@@ -41,7 +41,10 @@ public final class BatchFormat {
   /** The format that also has the labels of changes. */
   public static final int TWELFTH = 12;
 
-  public static final int NEWEST = TWELFTH;
+  /** The format of version 2.0.0, which also has the fingerprints of requests. */
+  public static final int THIRTEENTH = 13;
+
+  public static final int NEWEST = THIRTEENTH;
 
   /** The longest key of the first format, in bytes. */
   public static final int SHORT_KEY_MAX = 0xFFFF;

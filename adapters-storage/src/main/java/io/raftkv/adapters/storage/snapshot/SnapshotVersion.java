@@ -39,9 +39,10 @@ enum SnapshotVersion {
   PIECES(15, 9, true, false),
   CHECKPOINTS(16, 9, true, false),
   NEGATIVE_LEASES(17, 9, true, false),
-  LABELED_BLOCKS(18, 9, false, true);
+  LABELED_BLOCKS(18, 9, false, true),
+  FINGERPRINTS(19, 9, true, false);
 
-  static final SnapshotVersion NEWEST = LABELED_BLOCKS;
+  static final SnapshotVersion NEWEST = FINGERPRINTS;
 
   final int number;
 

@@ -78,7 +78,8 @@ final class EveryCommandTest {
           "" /* only pieces of records */,
           "CheckpointLeases",
           "" /* only negative ids of leases */,
-          "Labeled");
+          "Labeled",
+          "" /* only fingerprints of requests */);
 
   private static final Key KEY = Key.of("k");
   private static final Command.Put PUT = new Command.Put(KEY, Value.of("v"), 9, Precondition.NONE);

@@ -71,13 +71,15 @@ final class SnapshotReaderTest {
 
   @Test
   void otherVersionsAreRefused() {
-    byte[] later = SnapshotBytes.sound().flip(7).fixHeaderChecksum().withEnd();
+    SnapshotBytes next = SnapshotBytes.sound();
+    next.bytes()[7] = 20;
+    byte[] later = next.fixHeaderChecksum().withEnd();
     NewerFormatException newer =
         assertThrows(NewerFormatException.class, () -> load(later, SnapshotBytes.INDEX));
     assertEquals(
         "snapshots/"
             + NAME
-            + " was written by a newer RaftKV (format 19, and this one knows formats up to 18); it"
+            + " was written by a newer RaftKV (format 20, and this one knows formats up to 19); it"
             + " is not damaged, and nothing was changed: use that version, or a newer one",
         newer.getMessage());
     SnapshotBytes first = SnapshotBytes.sound();
