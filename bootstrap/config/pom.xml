@@ -31,7 +31,7 @@
   <build>
     <plugins>
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId></plugin>
-      <!-- The tests play a discovery service. -->
+      <!-- The tests play a discovery service, and shake hands as the peers' port does. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
@@ -42,6 +42,7 @@
               <compilerArgs combine.children="append">
                 <arg>--add-modules</arg><arg>jdk.httpserver</arg>
                 <arg>--add-reads</arg><arg>io.raftkv.bootstrap.config=jdk.httpserver</arg>
+                <arg>--add-exports</arg><arg>io.raftkv.adapters.raft/io.raftkv.adapters.raft.rpc=io.raftkv.bootstrap.config</arg>
               </compilerArgs>
             </configuration>
           </execution>
@@ -53,6 +54,7 @@
         <configuration>
           <argLine>
             @{coverage.jvm} ${brief.jvm} ${mocks.jvm} --add-modules jdk.httpserver --add-reads io.raftkv.bootstrap.config=jdk.httpserver
+            --add-exports io.raftkv.adapters.raft/io.raftkv.adapters.raft.rpc=io.raftkv.bootstrap.config
           </argLine>
         </configuration>
       </plugin>

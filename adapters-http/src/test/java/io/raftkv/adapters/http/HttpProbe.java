@@ -11,6 +11,7 @@ import io.raftkv.adapters.http.options.HttpOptions;
 import io.raftkv.adapters.http.socket.HttpListener;
 import io.raftkv.adapters.http.socket.ParseErrorHandler;
 import io.raftkv.application.admission.AdmissionControl;
+import io.raftkv.application.admission.ClusterTokens;
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.Origin;
 import io.raftkv.application.api.auth.AccessControl;
@@ -30,6 +31,7 @@ import io.raftkv.testkit.time.RealTime;
 import io.undertow.util.Methods;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 
@@ -50,7 +52,7 @@ public final class HttpProbe implements AutoCloseable {
             "1",
             false,
             false,
-            null,
+            new ClusterTokens(List.of()),
             EdgeOptions.PLAIN,
             null,
             0);

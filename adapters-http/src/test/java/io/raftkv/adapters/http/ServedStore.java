@@ -6,6 +6,7 @@ import io.raftkv.adapters.http.options.HttpOptions;
 import io.raftkv.adapters.http.routes.AllRoutes;
 import io.raftkv.application.admission.AdmissionControl;
 import io.raftkv.application.admission.ClusterLoad;
+import io.raftkv.application.admission.ClusterTokens;
 import io.raftkv.application.admission.ServerTls;
 import io.raftkv.application.admission.SlowRequests;
 import io.raftkv.application.admission.UseCases;
@@ -229,7 +230,7 @@ public final class ServedStore implements AutoCloseable {
         "1.2.3",
         true,
         setup.locked && !setup.openMetrics,
-        setup.clusterToken,
+        new ClusterTokens(setup.clusterToken == null ? List.of() : List.of(setup.clusterToken)),
         setup.edge,
         setup.tls,
         setup.etcdBytesMax);

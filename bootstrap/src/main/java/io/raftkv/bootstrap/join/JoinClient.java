@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.join;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.adapters.raft.network.PeerJoinTransport;
+import io.raftkv.application.admission.ClusterTokens;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
 import io.raftkv.application.api.admin.Cluster.JoinRequest;
@@ -47,7 +48,7 @@ public final class JoinClient {
   private final Supplier<PeerJoinTransport> peers;
   private final JoinRequest self;
   private final ObjectNode body = JsonNodeFactory.instance.objectNode();
-  private final String token;
+  private final String proof;
   private final Map<URI, String> lastFailures = new ConcurrentHashMap<>();
   private CompletableFuture<?> pending = CompletableFuture.completedFuture(null);
 
@@ -77,7 +78,7 @@ public final class JoinClient {
     if (self.learner()) { // earlier servers refuse the field
       body.put("learner", true);
     }
-    this.token = configuration.value(Settings.CLUSTER_TOKEN);
+    proof = new ClusterTokens(configuration.value(Settings.CLUSTER_TOKEN)).proofFor(self);
   }
 
   public static JoinClient of(
@@ -110,7 +111,7 @@ public final class JoinClient {
     }
     URI uri = target.uri().resolve("/cluster/join");
     return new NodeRequest(uri, sockets(target), CONNECT, DEADLINE)
-        .header("X-Cluster-Token", token)
+        .header("X-Cluster-Token", proof)
         .post(body)
         .sendAsync(response -> Map.entry(response.status(), response.text().strip()))
         .exceptionally(error -> Map.entry(0, "no answer: " + error.getCause()))
@@ -120,7 +121,7 @@ public final class JoinClient {
   private CompletableFuture<Void> sendToPeer(URI uri) {
     return peers
         .get()
-        .send(PeerUrl.addressOf(uri.toString()), self, token, DEADLINE)
+        .send(PeerUrl.addressOf(uri.toString()), self, proof, DEADLINE)
         .exceptionally(error -> new ChangeReply.Unknown("no answer: " + error.getCause()))
         .thenAccept(reply -> report(uri, reply instanceof ChangeReply.Done, textOf(reply)));
   }

@@ -1,10 +1,9 @@
 package io.raftkv.bootstrap.join;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.raftkv.adapters.raft.network.PeerJoinTransport;
 import io.raftkv.application.admission.Admission;
 import io.raftkv.application.admission.AdmissionControl;
+import io.raftkv.application.admission.ClusterTokens;
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.Origin;
 import io.raftkv.application.api.admin.Cluster;
@@ -15,7 +14,6 @@ import io.raftkv.application.problem.Problem;
 import io.raftkv.application.syntax.PeerAddress;
 import io.raftkv.application.syntax.RequestIds;
 import io.raftkv.domain.access.Action;
-import java.security.MessageDigest;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -34,30 +32,30 @@ public final class PeerJoins implements PeerJoinTransport.Handler {
 
   private final Cluster cluster;
   private final AdmissionControl admissionControl;
-  private final String clusterToken;
+  private final ClusterTokens tokens;
   private final RequestIds ids = new RequestIds(ThreadLocalRandom.current());
 
-  /** Creates the handler of a cluster with this token; empty if it has none. */
-  public PeerJoins(Cluster cluster, AdmissionControl admissionControl, String clusterToken) {
+  /** Creates the handler of a cluster with these tokens. */
+  public PeerJoins(Cluster cluster, AdmissionControl admissionControl, ClusterTokens tokens) {
     this.cluster = cluster;
     this.admissionControl = admissionControl;
-    this.clusterToken = clusterToken;
+    this.tokens = tokens;
   }
 
   @Override
-  public CompletableFuture<ChangeReply> join(JoinRequest request, String token) {
+  public CompletableFuture<ChangeReply> join(JoinRequest request, String proof) {
     if (!Cluster.isNodeId(request.nodeId()) || !PeerAddress.isValid(request.address())) {
       return refused(new ChangeReply.Refused("invalid_request", "the name or address is invalid"));
     }
     // All newcomers count as one client, since they could name any address.
-    return proceed(admit(token, Origin.of("peers", false, ids.next())), request);
+    return proceed(admit(request, proof, Origin.of("peers", false, ids.next())), request);
   }
 
-  private Admission admit(String token, Origin origin) {
-    if (clusterToken.isEmpty()) {
+  private Admission admit(JoinRequest request, String proof, Origin origin) {
+    if (tokens.isEmpty()) {
       return admissionControl.admit(Credentials.NONE, origin, Action.MANAGE_CLUSTER, NAME);
     }
-    return MessageDigest.isEqual(clusterToken.getBytes(UTF_8), token.getBytes(UTF_8))
+    return tokens.accepts(proof, request)
         ? admissionControl.admit(new Caller.Peer(origin), Action.MANAGE_CLUSTER, NAME)
         : admissionControl.refuse(NO_TOKEN, origin, Action.MANAGE_CLUSTER, NAME);
   }

@@ -12,12 +12,14 @@ import io.raftkv.bootstrap.config.HeapBudget.Buffer;
 import io.raftkv.bootstrap.config.HostPort;
 import io.raftkv.bootstrap.config.MemberSettings;
 import io.raftkv.bootstrap.config.NodeVersion;
+import io.raftkv.bootstrap.config.PeerLinks;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.TlsSettings;
 import io.raftkv.bootstrap.config.TransitionSettings;
 import io.raftkv.bootstrap.tls.CallerAddresses;
 import io.raftkv.bootstrap.tls.NodeCertificates;
 import io.raftkv.bootstrap.tls.NodeTls;
+import io.raftkv.bootstrap.tls.TokenTls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -62,15 +64,7 @@ public record PeerOptions(Configuration configuration, NodeCertificates tls, Hea
         MemberSettings.listenAddresses(configuration).stream()
             .map(at -> InetSocketAddress.createUnresolved(at.host(), at.port()))
             .toList(),
-        tls.peers()
-            .map(
-                own ->
-                    new PeerTls(
-                        own.peerKeys(),
-                        own.peerTrust(callers),
-                        TransitionSettings.allowsPlainPeers(configuration),
-                        source()))
-            .orElse(null),
+        peerTls(callers),
         security,
         new RaftMemory(
             entryBytes,
@@ -78,6 +72,25 @@ public record PeerOptions(Configuration configuration, NodeCertificates tls, Hea
             heap.limit(Buffer.LOG_INDEXES),
             heap.limit(Buffer.UNSENT),
             (int) heap.limit(Buffer.TRANSFERS)));
+  }
+
+  /** Returns the TLS of the links; null if they are plain. */
+  private @Nullable PeerTls peerTls(CallerAddresses callers) {
+    List<String> tokens = configuration.value(Settings.CLUSTER_TOKEN);
+    boolean allowsPlain = TransitionSettings.allowsPlainPeers(configuration);
+    if (PeerLinks.of(configuration) == PeerLinks.TOKEN) {
+      return new TokenTls(tokens).alone(allowsPlain, source());
+    }
+    NodeTls own = tls.peers().orElse(null);
+    if (own == null) {
+      return null;
+    }
+    PeerTls certificates =
+        new PeerTls(own.peerKeys(), own.peerTrust(callers), false, allowsPlain, source());
+    // Once certificates are required, the token must not get a node past a list of revocations.
+    return allowsPlain && !tokens.isEmpty()
+        ? new TokenTls(tokens).beside(certificates)
+        : certificates;
   }
 
   /**

@@ -4,6 +4,7 @@ import dagger.Lazy;
 import io.raftkv.adapters.raft.network.PeerDebugTransport;
 import io.raftkv.adapters.raft.network.PeerNetwork;
 import io.raftkv.adapters.storage.directory.DataDirectory;
+import io.raftkv.application.admission.ClusterTokens;
 import io.raftkv.application.admission.UseCases;
 import io.raftkv.application.shard.host.ReplicaPeers;
 import io.raftkv.application.shard.rpc.ShardRequest;
@@ -82,10 +83,10 @@ public final class Peers implements ReplicaPeers {
   /** Lets other nodes ask at the peers' port to join, if this node is in a cluster. */
   void serveJoins(UseCases useCases) {
     if (network != null) {
-      String token = configuration.value(Settings.CLUSTER_TOKEN);
+      ClusterTokens tokens = new ClusterTokens(configuration.value(Settings.CLUSTER_TOKEN));
       network
           .joinTransport()
-          .serve(new PeerJoins(useCases.cluster(), useCases.admissionControl(), token));
+          .serve(new PeerJoins(useCases.cluster(), useCases.admissionControl(), tokens));
     }
   }
 

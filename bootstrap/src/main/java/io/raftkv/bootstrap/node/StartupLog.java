@@ -10,6 +10,7 @@ import io.raftkv.bootstrap.config.HostPort;
 import io.raftkv.bootstrap.config.ListenUrl;
 import io.raftkv.bootstrap.config.MemberSettings;
 import io.raftkv.bootstrap.config.NodeVersion;
+import io.raftkv.bootstrap.config.PeerLinks;
 import io.raftkv.bootstrap.config.Setting;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.StoreBudget;
@@ -140,9 +141,10 @@ final class StartupLog {
     } else if (!EtcdSettings.clientUrls(configuration).stream().allMatch(ListenUrl::hasTls)) {
       insecure.add("TLS is optional for clients of etcd");
     }
-    if (configuration.value(Settings.TLS_ENABLED)
-        && configuration.value(Settings.RAFT_ENABLED)
-        && !TlsSettings.securesPeers(configuration)) {
+    if (configuration.value(Settings.RAFT_ENABLED)
+        && PeerLinks.of(configuration) == PeerLinks.PLAIN
+        && (configuration.value(Settings.TLS_ENABLED)
+            || PeerLinks.exposedAddress(configuration).isPresent())) {
       insecure.add("no TLS between nodes");
     }
     if (configuration.value(TlsSettings.PEER_ALLOW_PLAIN)) {

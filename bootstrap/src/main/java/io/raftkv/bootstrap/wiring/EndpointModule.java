@@ -12,6 +12,7 @@ import io.raftkv.adapters.http.options.HttpOptions;
 import io.raftkv.adapters.raft.network.PeerDebugTransport;
 import io.raftkv.application.admission.AdmissionControl;
 import io.raftkv.application.admission.ClusterLoad;
+import io.raftkv.application.admission.ClusterTokens;
 import io.raftkv.application.admission.ServerTls;
 import io.raftkv.application.admission.SlowRequests;
 import io.raftkv.application.admission.StandbyFeed;
@@ -211,7 +212,7 @@ interface EndpointModule {
             NodeVersion.current(),
             configuration.value(Settings.METRICS_ENABLED),
             configuration.value(Settings.METRICS_AUTH),
-            clusterToken(configuration),
+            new ClusterTokens(configuration.value(Settings.CLUSTER_TOKEN)),
             edge,
             serverTls(configuration, tls),
             EtcdSettings.isEnabled(configuration)
@@ -325,11 +326,6 @@ interface EndpointModule {
                     TlsSettings.protocols(configuration),
                     TlsSettings.cipherSuites(configuration)))
         .orElse(null);
-  }
-
-  private static @Nullable String clusterToken(Configuration configuration) {
-    String token = configuration.value(Settings.CLUSTER_TOKEN);
-    return token.isEmpty() ? null : token;
   }
 
   @Provides

@@ -1,10 +1,13 @@
 package io.raftkv.bootstrap.join;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.raftkv.application.admission.ClusterTokens;
+import io.raftkv.application.api.admin.Cluster.JoinRequest;
 import io.raftkv.bootstrap.config.ConfigOutcome;
 import io.raftkv.bootstrap.config.ConfigSource;
 import io.raftkv.bootstrap.config.Configuration;
@@ -37,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class JoinClientTest {
   private final List<ServerSocket> members = new ArrayList<>();
   private final List<String> answered = new CopyOnWriteArrayList<>();
+  private final List<String> headers = new CopyOnWriteArrayList<>();
   private volatile boolean joined;
 
   @AfterEach
@@ -72,6 +76,7 @@ final class JoinClientTest {
     String request = in.readLine();
     String header = in.readLine();
     while (header != null && !header.isEmpty()) {
+      headers.add(header);
       header = in.readLine();
     }
     answered.add(address + " " + request);
@@ -118,6 +123,22 @@ final class JoinClientTest {
     join(configured("--raft.enabled", "--raft.join-addr=" + urls), Optional.empty());
     String request = " POST /cluster/join HTTP/1.1";
     assertEquals(List.of("127.0.0.1" + request, "127.0.0.2" + request), answered);
+  }
+
+  @Test
+  void sendsAProofInPlaceOfTheToken() throws IOException {
+    String token = "Zr8mS1xkTq3vWb6yNc0dLfHgPj5uAe2o";
+    int port = member(ServerSocketFactory.getDefault(), "127.0.0.1", "200 OK");
+    join(
+        configured(
+            "--raft.enabled",
+            "--raft.cluster-token=" + token,
+            "--raft.join-addr=http://127.0.0.1:" + port),
+        Optional.empty());
+    String proof =
+        new ClusterTokens(List.of(token)).proofFor(new JoinRequest("node1", "localhost:7000"));
+    assertTrue(headers.contains("X-Cluster-Token: " + proof), headers::toString);
+    assertFalse(headers.toString().contains(token));
   }
 
   /** The certificate names the host, and none of its addresses. */

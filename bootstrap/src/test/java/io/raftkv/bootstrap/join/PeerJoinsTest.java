@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.join;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.raftkv.application.admission.AdmissionControl;
+import io.raftkv.application.admission.ClusterTokens;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
 import io.raftkv.application.api.admin.Cluster.JoinRequest;
 import io.raftkv.application.port.auth.RateLimiter;
@@ -17,12 +18,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class PeerJoinsTest {
+  /** Computed with Python's hmac for the token "secret". Later releases must accept it. */
+  private static final String PROOF_OF_N2 =
+      "bjIgbjI6NzAwMCB2b3Rlcg.-lZXYzPC9rLm4nB1sM92b3ft8zDSMeyZLRu9tzVmnPo";
+
   @ParameterizedTest
   @CsvSource({
     "false, '', '', n2, joined",
     "false, '', any, n2, joined",
     "false, secret, secret, n2, joined",
     "true, secret, secret, n2, joined",
+    "true, old new, new, n2, joined",
+    "true, old secret, " + PROOF_OF_N2 + ", n2, joined",
+    "true, secret, " + PROOF_OF_N2 + ", n3, unauthenticated",
+    "true, other, " + PROOF_OF_N2 + ", n2, unauthenticated",
     "false, secret, '', n2, unauthenticated",
     "false, secret, other, n2, unauthenticated",
     "true, secret, other, n2, unauthenticated",
@@ -41,8 +50,11 @@ final class PeerJoinsTest {
           new AdmissionControl(
               store.access(hasAuth).access(), RateLimiter.NONE, RealTime.SCHEDULER);
 
+      ClusterTokens tokens =
+          new ClusterTokens(ours.isEmpty() ? List.of() : List.of(ours.split(" ", -1)));
+
       ChangeReply reply =
-          new PeerJoins(cluster, admission, ours)
+          new PeerJoins(cluster, admission, tokens)
               .join(new JoinRequest(name, "n2:7000"), theirs)
               .join();
 

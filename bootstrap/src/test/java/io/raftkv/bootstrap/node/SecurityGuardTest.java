@@ -39,6 +39,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class SecurityGuardTest {
+  private static final String TOKEN = "--raft.cluster-token=Zr8mS1xkTq3vWb6yNc0dLfHgPj5uAe2o";
+
   private final ErasableGroup live = new ErasableGroup();
   private final Map<String, List<String>> reported =
       new HashMap<>(Map.of("n1", List.of(), "n2", List.of(), "n3", List.of()));
@@ -104,6 +106,11 @@ final class SecurityGuardTest {
     "--tls --tls.enable-mtls, --tls, tls.enable_mtls",
     "--tls --tls.enable-mtls, --tls --tls.allow-plain,",
     "--tls --tls.enable-mtls --tls.crl-file=a, --tls=false,",
+    TOKEN + ", '', raft.cluster_token",
+    TOKEN + ", --tls.peer-allow-plain, raft.cluster_token",
+    TOKEN + ", --tls.peer-enabled=false,",
+    TOKEN + ", --tls,",
+    TOKEN + " --tls.peer-allow-plain, '',",
     "--tls.peer-enabled=true, '', tls.peer_enabled",
     "--tls --tls.peer-ca-file=a, --tls, tls.peer_ca_file",
     "--tls --tls.peer-ca-file=a, --tls --tls.peer-ca-file=,"

@@ -3,7 +3,6 @@ package io.raftkv.bootstrap.wiring;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.http.options.EdgeOptions;
@@ -63,7 +62,7 @@ final class EndpointModuleTest {
     String name = "--raft.raft-addr=node1.example:7000";
     assertEquals(
         new AdvertisedHosts("node1.example", "node1.example", "node1.example"),
-        EndpointModule.advertised(configured("--raft.enabled", name)));
+        EndpointModule.advertised(configured("--raft.enabled", "--tls.peer-enabled=false", name)));
     AdvertisedHosts standalone = EndpointModule.advertised(configured());
     assertEquals(
         standalone,
@@ -73,9 +72,9 @@ final class EndpointModuleTest {
 
   @Test
   void aClusterTokenIsRequiredOnlyIfSet() {
-    assertNull(options().clusterToken());
-    assertNull(options("--raft.cluster-token=").clusterToken());
-    assertEquals("s3cret", options("--raft.cluster-token=s3cret").clusterToken());
+    assertTrue(options().clusterTokens().isEmpty());
+    assertTrue(options("--raft.cluster-token=").clusterTokens().isEmpty());
+    assertTrue(options("--raft.cluster-token=old,s3cret").clusterTokens().accepts("s3cret"));
   }
 
   @Test

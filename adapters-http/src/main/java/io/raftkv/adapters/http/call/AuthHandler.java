@@ -3,7 +3,9 @@ package io.raftkv.adapters.http.call;
 import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.application.admission.Admission;
 import io.raftkv.application.admission.AdmissionControl;
+import io.raftkv.application.admission.ClusterTokens;
 import io.raftkv.application.api.Caller;
+import io.raftkv.application.api.admin.Cluster.JoinRequest;
 import io.raftkv.application.api.auth.Credentials;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.application.problem.Remedy;
@@ -12,7 +14,6 @@ import io.undertow.util.HeaderValues;
 import io.undertow.util.Headers;
 import io.undertow.util.HttpString;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,13 @@ public final class AuthHandler {
   private static final HttpString API_KEY = new HttpString("X-API-Key");
   private static final String CLUSTER_TOKEN_NAME = "X-Cluster-Token";
   private static final HttpString CLUSTER_TOKEN = new HttpString(CLUSTER_TOKEN_NAME);
+  private static final Problem NO_TOKEN =
+      new Problem(
+          Problem.Kind.UNAUTHENTICATED,
+          "unauthenticated",
+          "a node joins this cluster by its token: give it the raft.cluster_token of the members,"
+              + " which it proves in the header "
+              + CLUSTER_TOKEN_NAME);
 
   private final AdmissionControl admissionControl;
   private final AdmissionControl unlimited;
@@ -103,7 +111,7 @@ public final class AuthHandler {
   private static RequestException error(HttpCall call, Problem why) {
     Route.Entry entry = call.route().entry(call.exchange().getRequestMethod());
     return why.remedy() == Remedy.AUTHENTICATE && entry != null && entry.rule() == Rule.JOIN
-        ? unknownNewcomer(why.message(), call.options().clusterToken() != null)
+        ? unknownNewcomer(why.message(), !call.options().clusterTokens().isEmpty())
         : RequestException.of(why);
   }
 
@@ -129,26 +137,34 @@ public final class AuthHandler {
    */
   private static @Nullable Admission newcomer(
       AdmissionControl admissionControl, HttpCall call, Action action) {
-    HeaderValues given = call.requestHeaders().get(CLUSTER_TOKEN);
-    String clusterToken = call.options().clusterToken();
-    if (clusterToken == null || (given == null && admissionControl.checksCredentials())) {
+    ClusterTokens tokens = call.options().clusterTokens();
+    if (tokens.isEmpty()
+        || (!call.requestHeaders().contains(CLUSTER_TOKEN)
+            && admissionControl.checksCredentials())) {
       return null;
     }
+    return tokens.accepts(clusterToken(call))
+        ? admissionControl.admit(new Caller.Peer(call.origin()), action, call.name())
+        : admissionControl.refuse(NO_TOKEN, call.origin(), action, call.name());
+  }
+
+  /**
+   * Checks that a caller who was let in by a proof of the token asks for the node of that proof.
+   *
+   * @throws RequestException 401 if the proof is for another request
+   */
+  public static void checkProof(HttpCall call, JoinRequest request) {
+    if (call.admission().caller() instanceof Caller.Peer
+        && !call.options().clusterTokens().accepts(clusterToken(call), request)) {
+      throw RequestException.of(NO_TOKEN);
+    }
+  }
+
+  private static String clusterToken(HttpCall call) {
+    HeaderValues given = call.requestHeaders().get(CLUSTER_TOKEN);
     String text = given == null || given.size() != 1 ? "" : given.getFirst();
     // Undertow makes one character of each byte of a header.
-    byte[] sent = text.getBytes(StandardCharsets.ISO_8859_1);
-    return MessageDigest.isEqual(clusterToken.getBytes(StandardCharsets.UTF_8), sent)
-        ? admissionControl.admit(new Caller.Peer(call.origin()), action, call.name())
-        : admissionControl.refuse(
-            new Problem(
-                Problem.Kind.UNAUTHENTICATED,
-                "unauthenticated",
-                "a node joins this cluster by its token: send the raft.cluster_token of its members"
-                    + " in the header "
-                    + CLUSTER_TOKEN_NAME),
-            call.origin(),
-            action,
-            call.name());
+    return new String(text.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
   }
 
   /**

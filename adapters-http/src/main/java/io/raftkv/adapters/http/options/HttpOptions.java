@@ -1,5 +1,6 @@
 package io.raftkv.adapters.http.options;
 
+import io.raftkv.application.admission.ClusterTokens;
 import io.raftkv.application.admission.ServerTls;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param version the product's version, for {@code GET /}
  * @param metricsEnabled whether {@code GET /metrics} exists
  * @param metricsAuth whether {@code GET /metrics} needs credentials, if the node checks any
- * @param clusterToken the token that a node must send to join the cluster; null if none is needed
+ * @param clusterTokens the tokens of which a node must prove one to join the cluster, if there are
+ *     any
  * @param edge the settings for proxies and browsers
  * @param tls the settings of TLS, which then replaces plain HTTP; null for plain HTTP
  * @param etcdRequestBytes the longest request that this node takes from clients of etcd; 0 if it
@@ -34,11 +36,11 @@ public record HttpOptions(
     String version,
     boolean metricsEnabled,
     boolean metricsAuth,
-    @Nullable String clusterToken,
+    ClusterTokens clusterTokens,
     EdgeOptions edge,
     @Nullable ServerTls tls,
     int etcdRequestBytes) {
-  /** Refuses limits that are not positive, and an empty cluster token, which anybody could send. */
+  /** Refuses limits that are not positive. */
   public HttpOptions {
     if (maxRequestBytes <= 0 || maxKeyBytes <= 0 || maxConnections <= 0) {
       throw new IllegalArgumentException("bounds of requests, keys and connections are positive");
@@ -46,15 +48,6 @@ public record HttpOptions(
     if (!readTimeout.isPositive() || !writeTimeout.isPositive()) {
       throw new IllegalArgumentException("read and write timeouts are positive");
     }
-    if (clusterToken != null && clusterToken.isEmpty()) {
-      throw new IllegalArgumentException("a cluster token is not empty; null asks for none");
-    }
-  }
-
-  /** Returns a text without the cluster token, because logs must not contain it. */
-  @Override
-  public String toString() {
-    return "HttpOptions[host=" + host + ", port=" + port + ", version=" + version + "]";
   }
 
   /**

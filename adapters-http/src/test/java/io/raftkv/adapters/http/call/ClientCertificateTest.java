@@ -8,6 +8,7 @@ import io.raftkv.adapters.http.options.EdgeOptions;
 import io.raftkv.adapters.http.options.HttpOptions;
 import io.raftkv.adapters.http.socket.HttpListener;
 import io.raftkv.adapters.http.socket.ParseErrorHandler;
+import io.raftkv.application.admission.ClusterTokens;
 import io.raftkv.application.admission.ServerTls;
 import io.raftkv.application.syntax.CertificateName;
 import io.raftkv.application.syntax.RequestIds;
@@ -124,7 +125,7 @@ final class ClientCertificateTest {
                 "1",
                 false,
                 false,
-                null,
+                new ClusterTokens(List.of()),
                 EdgeOptions.PLAIN,
                 tls,
                 0),

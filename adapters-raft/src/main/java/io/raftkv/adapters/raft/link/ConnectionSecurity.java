@@ -1,5 +1,6 @@
 package io.raftkv.adapters.raft.link;
 
+import java.io.IOException;
 import java.net.InetAddress;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
@@ -17,4 +18,10 @@ public interface ConnectionSecurity {
 
   /** Returns whether connections without TLS are allowed, too, in both directions. */
   boolean allowsPlain();
+
+  /** Returns whether nodes prove the cluster's token. No node that speaks gRPC can do that. */
+  boolean isByToken();
+
+  /** Notes that a handshake has failed. {@code who} names the other side, for the log. */
+  void handshakeFailed(String who, IOException why);
 }

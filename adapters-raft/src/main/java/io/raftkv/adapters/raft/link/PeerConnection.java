@@ -31,6 +31,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
@@ -264,11 +266,24 @@ public final class PeerConnection implements AutoCloseable {
       }
       return secured;
     } catch (LegacyPeerException refused) {
-      if (!security.allowsPlain()) {
+      if (security.allowsPlain()) {
+        return dialPlain(refused.getCause());
+      }
+      if (!security.isByToken()) {
         throw refused;
       }
-      return dialPlain(refused.getCause());
+      if (refused.getCause() instanceof SSLException mismatch) {
+        security.handshakeFailed("the node at " + address, mismatch);
+        throw new SSLHandshakeException(
+            "it does not share this node's raft.cluster_token", mismatch);
+      }
+      throw refused;
     }
+  }
+
+  /** Connects once, as the settings prefer it, and waits for the other node's greeting. Blocks. */
+  public void probe() throws IOException {
+    dial(security == null ? null : security.toNode(host, port)).close();
   }
 
   /** Connects to a node that has refused TLS. The next connection tries TLS again. */
@@ -280,7 +295,7 @@ public final class PeerConnection implements AutoCloseable {
     if (!callsPlain.getAndSet(true)) {
       LOG.warn(
           "the node at {} is called without TLS, as the settings permit; it has no certificate"
-              + " yet, or a certificate was refused: {}",
+              + " or token yet, or one was refused: {}",
           address,
           String.valueOf(refusal));
     }

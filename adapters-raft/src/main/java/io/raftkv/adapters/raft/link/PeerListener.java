@@ -175,9 +175,11 @@ public final class PeerListener implements AutoCloseable {
         }
         NonBlockingSocket socket =
             new NonBlockingSocket(connection, used == null ? null : used.fromNode(caller));
-        new Session(socket, slot).run();
+        new Session(socket, slot).run(caller);
       } else if (bound instanceof UnixDomainSocketAddress) {
         throw new IOException("no node speaks gRPC on a Unix socket");
+      } else if (used != null && used.isByToken()) {
+        throw new IOException("no node with a token speaks gRPC");
       } else {
         connection.socket().setSoTimeout(0);
         legacyHandler.serve(connection, first, used != null, slot::leave);
@@ -264,7 +266,7 @@ public final class PeerListener implements AutoCloseable {
       loop = new FrameLoop(socket, this);
     }
 
-    void run() throws IOException {
+    void run(InetAddress caller) throws IOException {
       open.add(this);
       try {
         if (!listening.isOpen()) {
@@ -273,6 +275,9 @@ public final class PeerListener implements AutoCloseable {
         socket.handshake(GREETING_MILLIS);
         socket.send(Frame.HELLO, 0, Payload.NONE);
       } catch (IOException e) {
+        if (security != null && listening.isOpen()) {
+          security.handshakeFailed("a caller from " + caller.getHostAddress(), e);
+        }
         loop.close();
         ended(e);
         return;

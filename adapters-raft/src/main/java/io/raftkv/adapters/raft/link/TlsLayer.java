@@ -9,6 +9,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLEngineResult.Status;
+import javax.net.ssl.SSLException;
 
 /**
  * The encryption of one {@link NonBlockingSocket}. One thread reads, and any thread writes while it
@@ -31,7 +32,19 @@ final class TlsLayer {
 
   /** Does the handshake. Blocks until it is done, or the timeout. */
   void handshake(NonBlockingSocket socket, long timeoutMillis) throws IOException {
-    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+    try {
+      handshakeUntil(socket, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
+    } catch (SSLException refusal) {
+      try {
+        socket.sendHandshake(); // the alert, which tells the other side why
+      } catch (IOException _) {
+        // The engine is closed after its alert.
+      }
+      throw refusal;
+    }
+  }
+
+  private void handshakeUntil(NonBlockingSocket socket, long deadline) throws IOException {
     if (engine.getHandshakeStatus() == HandshakeStatus.NOT_HANDSHAKING) {
       engine.beginHandshake();
     }

@@ -149,7 +149,8 @@ public sealed interface PeerMessage {
    * Asks any member to add the sender, which has no data. The response is {@link Changed}. Nodes
    * before 1.3.0 refuse that.
    *
-   * @param token the sender's {@code raft.cluster_token}; empty if it has none
+   * @param token the proof of the sender's {@code raft.cluster_token}, or from 1.3.0 the token
+   *     itself; empty if it has none
    */
   record Join(JoinRequest request, String token) implements NodeMessage {
     @Override

@@ -74,10 +74,7 @@ public final class PeerNetwork implements AutoCloseable {
     shardLimits = ShardLimits.of(memory);
     groups = new PeerGroups(memory);
     PeerTls tls = options.tls();
-    PeerSecurity security =
-        tls == null
-            ? null
-            : new PeerSecurity(tls.keys(), tls.trust(), tls.allowsPlain(), tls.source());
+    PeerSecurity security = tls == null ? null : new PeerSecurity(tls);
     connections =
         new PeerChannels(security, threads, timelines, memory.unsentBytes(), groups::peerLost);
     shardTransport = new PeerShardTransport(connections);

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param keys the certificate and the key of this node
  * @param trust decides which certificates belong to nodes, both for incoming and for outgoing
  *     connections
+ * @param byToken whether the node has only the Ed25519 keys of {@code raft.cluster_token}
  * @param allowsPlain whether the port also accepts plain connections, and a node is called without
  *     TLS if the handshake with it fails
  * @param source the address from which other nodes are called; null if the system chooses
@@ -20,5 +21,6 @@ import org.jspecify.annotations.Nullable;
 public record PeerTls(
     X509ExtendedKeyManager keys,
     X509ExtendedTrustManager trust,
+    boolean byToken,
     boolean allowsPlain,
     @Nullable InetAddress source) {}

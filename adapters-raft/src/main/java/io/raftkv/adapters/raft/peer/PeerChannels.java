@@ -83,7 +83,8 @@ public final class PeerChannels implements AutoCloseable {
     connection.onLoss(() -> lost.accept(address, PeerLoss.ENDED));
     connection.onSilence(() -> lost.accept(address, PeerLoss.SILENT));
     PeerChannel frames = new FramedChannel(connection);
-    boolean maySpeakGrpc = PeerSocket.pathOf(address) == null;
+    boolean maySpeakGrpc =
+        PeerSocket.pathOf(address) == null && (security == null || !security.isByToken());
     return new Opened(connection, maySpeakGrpc ? grpc.withFallback(frames, address) : frames);
   }
 

@@ -1,15 +1,22 @@
 package io.raftkv.adapters.raft.rpc;
 
 import io.raftkv.adapters.raft.link.ConnectionSecurity;
+import io.raftkv.adapters.raft.options.PeerTls;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509ExtendedKeyManager;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.thirdparty.io.grpc.netty.GrpcSslContexts;
@@ -21,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The TLS settings of the peers' port and of the calls to other nodes. */
 public final class PeerSecurity implements ConnectionSecurity {
+  private static final Logger LOG = LogManager.getLogger(PeerSecurity.class);
+  private static final long WARN_EVERY_NANOS = Duration.ofSeconds(10).toNanos();
+
   /** The only version of TLS. All peers run this program, so no older version is needed. */
   private static final String PROTOCOL = "TLSv1.3";
 
@@ -33,22 +43,24 @@ public final class PeerSecurity implements ConnectionSecurity {
 
   private final KeyManager keys;
   private final TrustManager trust;
+  private final boolean byToken;
   private final boolean allowsPlain;
   private final @Nullable InetAddress source;
   private final SSLContext context;
+  private final AtomicLong lastWarned = new AtomicLong(System.nanoTime() - WARN_EVERY_NANOS);
 
   /** Creates the settings from the node's own certificate and the check of others' certificates. */
-  public PeerSecurity(KeyManager keys, TrustManager trust, boolean allowsPlain) {
-    this(keys, trust, allowsPlain, null);
+  public PeerSecurity(
+      X509ExtendedKeyManager keys, X509ExtendedTrustManager trust, boolean allowsPlain) {
+    this(new PeerTls(keys, trust, false, allowsPlain, null));
   }
 
-  /** Creates the settings of a node that calls from this address; null for any. */
-  public PeerSecurity(
-      KeyManager keys, TrustManager trust, boolean allowsPlain, @Nullable InetAddress source) {
-    this.source = source;
-    this.allowsPlain = allowsPlain;
-    this.keys = keys;
-    this.trust = trust;
+  public PeerSecurity(PeerTls tls) {
+    source = tls.source();
+    allowsPlain = tls.allowsPlain();
+    byToken = tls.byToken();
+    keys = tls.keys();
+    trust = tls.trust();
     try {
       context = SSLContext.getInstance(PROTOCOL);
       context.init(new KeyManager[] {keys}, new TrustManager[] {trust}, null);
@@ -64,6 +76,35 @@ public final class PeerSecurity implements ConnectionSecurity {
   }
 
   @Override
+  public boolean isByToken() {
+    return byToken;
+  }
+
+  /** Warns of a wrong token now and then. The trust manager reports wrong certificates. */
+  @Override
+  public void handshakeFailed(String who, IOException why) {
+    long now = System.nanoTime();
+    long last = lastWarned.get();
+    if (byToken && now - last >= WARN_EVERY_NANOS && lastWarned.compareAndSet(last, now)) {
+      LOG.warn(
+          "{} does not share this node's raft.cluster_token ({}); give all nodes the same one."
+              + " While some run 1.3.0 or have no token, the others need tls.peer_allow_plain=true",
+          who,
+          why.getMessage());
+    }
+  }
+
+  private SSLParameters parametersOf(SSLEngine engine) {
+    SSLParameters parameters = engine.getSSLParameters();
+    parameters.setProtocols(new String[] {PROTOCOL});
+    if (byToken) {
+      // This also tells a node that has a certificate, too, which of its keys to show.
+      parameters.setSignatureSchemes(new String[] {"ed25519"});
+    }
+    return parameters;
+  }
+
+  @Override
   public @Nullable InetAddress source() {
     return source;
   }
@@ -72,8 +113,7 @@ public final class PeerSecurity implements ConnectionSecurity {
   public SSLEngine toNode(String host, int port) {
     SSLEngine engine = context.createSSLEngine(host, port);
     engine.setUseClientMode(true);
-    SSLParameters parameters = engine.getSSLParameters();
-    parameters.setProtocols(new String[] {PROTOCOL});
+    SSLParameters parameters = parametersOf(engine);
     parameters.setEndpointIdentificationAlgorithm("HTTPS"); // the certificate names the host
     engine.setSSLParameters(parameters);
     return engine;
@@ -83,8 +123,7 @@ public final class PeerSecurity implements ConnectionSecurity {
   public SSLEngine fromNode(InetAddress caller) {
     SSLEngine engine = context.createSSLEngine(caller.getHostAddress(), -1); // for the trust
     engine.setUseClientMode(false);
-    SSLParameters parameters = engine.getSSLParameters();
-    parameters.setProtocols(new String[] {PROTOCOL});
+    SSLParameters parameters = parametersOf(engine);
     parameters.setNeedClientAuth(true);
     engine.setSSLParameters(parameters);
     return engine;

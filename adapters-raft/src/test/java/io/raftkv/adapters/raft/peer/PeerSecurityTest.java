@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.raftkv.adapters.raft.log.LogPosition;
 import io.raftkv.adapters.raft.message.PeerMessage;
+import io.raftkv.adapters.raft.options.PeerTls;
 import io.raftkv.adapters.raft.peer.legacy.LegacyGrpcChannel;
 import io.raftkv.adapters.raft.peer.legacy.LegacyGrpcChannels;
 import io.raftkv.adapters.raft.rpc.PeerHandler;
@@ -178,7 +179,9 @@ final class PeerSecurityTest {
     InetAddress source = InetAddress.ofLiteral("127.0.0.2");
     assertEquals(
         QUESTION,
-        ask("127.0.0.1", new PeerSecurity(NODE.keys(), AUTHORITY.trust(), false, source)));
+        ask(
+            "127.0.0.1",
+            new PeerSecurity(new PeerTls(NODE.keys(), AUTHORITY.trust(), false, false, source))));
     assertEquals("127.0.0.2", trust.lastCaller);
   }
 

@@ -5,6 +5,7 @@ import io.raftkv.trust.TlsException;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
@@ -12,14 +13,18 @@ import java.security.SecureRandom;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
+import java.security.spec.EdECPrivateKeySpec;
+import java.security.spec.NamedParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
 import java.util.HexFormat;
 import java.util.List;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
@@ -27,21 +32,25 @@ import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.crypto.params.Ed25519PrivateKeyParameters;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.util.IPAddress;
 
-/** A certificate with its private key. New keys are on the curve P-256. */
+/** A certificate with its private key. Random keys are on the curve P-256. */
 public record CertifiedKeyPair(X509Certificate certificate, PrivateKey key) {
   /**
    * The time for which a certificate is valid before it was made, for machines whose clocks are
    * behind.
    */
   private static final Duration BACKDATING = Duration.ofMinutes(5);
+
+  private static final String ED25519_OID = "1.3.101.112";
 
   private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -60,6 +69,33 @@ public record CertifiedKeyPair(X509Certificate certificate, PrivateKey key) {
               name, name, pair, now.minus(Duration.ofDays(1)), now.plus(Duration.ofDays(3_650)));
       return new CertifiedKeyPair(sign(builder, pair.getPrivate()), pair.getPrivate());
     } catch (GeneralSecurityException | IOException | OperatorCreationException e) {
+      throw new IllegalStateException("this Java cannot create certificates", e);
+    }
+  }
+
+  /**
+   * Returns the Ed25519 key with these 32 bytes (RFC 8032), in a self-signed certificate. Only the
+   * certificate's public key has a meaning.
+   */
+  public static CertifiedKeyPair ofEd25519(byte[] secret) {
+    try {
+      KeyFactory keys = KeyFactory.getInstance("Ed25519");
+      PrivateKey key =
+          keys.generatePrivate(new EdECPrivateKeySpec(NamedParameterSpec.ED25519, secret));
+      // The JDK has no method that computes the public key of a private one.
+      byte[] point = new Ed25519PrivateKeyParameters(secret).generatePublicKey().getEncoded();
+      X500Name name = name("RaftKV cluster token");
+      X509v3CertificateBuilder builder =
+          new X509v3CertificateBuilder(
+              name,
+              BigInteger.ONE,
+              Date.from(Instant.EPOCH),
+              Date.from(Instant.parse("9999-12-31T23:59:59Z")), // "no end" in RFC 5280
+              name,
+              new SubjectPublicKeyInfo(
+                  new AlgorithmIdentifier(new ASN1ObjectIdentifier(ED25519_OID)), point));
+      return new CertifiedKeyPair(sign(builder, "Ed25519", key), key);
+    } catch (GeneralSecurityException | OperatorCreationException e) {
       throw new IllegalStateException("this Java cannot create certificates", e);
     }
   }
@@ -186,8 +222,14 @@ public record CertifiedKeyPair(X509Certificate certificate, PrivateKey key) {
 
   private static X509Certificate sign(X509v3CertificateBuilder builder, PrivateKey key)
       throws CertificateException, OperatorCreationException {
+    return sign(builder, "SHA256withECDSA", key);
+  }
+
+  private static X509Certificate sign(
+      X509v3CertificateBuilder builder, String algorithm, PrivateKey key)
+      throws CertificateException, OperatorCreationException {
     return new JcaX509CertificateConverter()
-        .getCertificate(builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(key)));
+        .getCertificate(builder.build(new JcaContentSignerBuilder(algorithm).build(key)));
   }
 
   /** Leaves out the key, which must not appear in logs. */

@@ -67,7 +67,7 @@ final class DamagedMarkersIT {
             "--auth.jwt-secret=Zr8mS1xkTq3vWb6yNc0dLfHgPj5uAe2o",
             "--auth.admin-key=" + ADMIN_KEY,
             "--auth.admin-password=plover-candle-1871",
-            "--raft.cluster-token=only-for-nodes-0815",
+            "--raft.cluster-token=q7VdK2sXb9RwE4nGy6TzHc1MfJ8uLa3P",
             "--raft.heartbeat-timeout=300ms",
             "--raft.election-timeout=500ms",
             "--performance.write-timeout=2s");

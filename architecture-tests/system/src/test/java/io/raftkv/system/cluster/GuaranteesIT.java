@@ -108,7 +108,7 @@ final class GuaranteesIT {
             "--auth.jwt-secret=Zr8mS1xkTq3vWb6yNc0dLfHgPj5uAe2o",
             "--auth.admin-key=" + ADMIN_KEY,
             "--auth.admin-password=plover-candle-1871",
-            "--raft.cluster-token=only-for-nodes-0815");
+            "--raft.cluster-token=q7VdK2sXb9RwE4nGy6TzHc1MfJ8uLa3P");
     NodeClient admin = cluster.nodes().getFirst().client().with("X-API-Key", ADMIN_KEY);
     var key =
         expect(201, admin.post("/auth/api-keys", "{\"role\":\"write\",\"scopes\":[\"own\"]}"))

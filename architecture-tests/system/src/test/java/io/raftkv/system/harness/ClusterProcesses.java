@@ -29,6 +29,9 @@ public final class ClusterProcesses implements AutoCloseable {
   /** The longest time until all nodes agree after the last fault. */
   public static final Duration AGREEMENT = Duration.ofSeconds(30);
 
+  /** The token of nodes beyond loopback, unless their flags choose the links. */
+  public static final String TOKEN = "q7VdK2sXb9RwE4nGy6TzHc1MfJ8uLa3P";
+
   private static final Duration BRIEFLY = Duration.ofSeconds(1);
 
   private final NodeNetwork network;
@@ -128,6 +131,9 @@ public final class ClusterProcesses implements AutoCloseable {
     all.addAll(flags);
     if (tls != null) {
       all.addAll(tls.flags(node.name()));
+    } else if (network instanceof NetworkNamespaces
+        && flags.stream().noneMatch(flag -> flag.matches("--(raft.cluster-token|tls.peer-).*"))) {
+      all.add("--raft.cluster-token=" + TOKEN);
     }
     node.start(all);
   }

@@ -91,7 +91,7 @@ final class Site {
       flags.add("--raft.node-id=" + node.name());
       flags.add("--raft.raft-addr=" + node.addresses().raftAddress());
 
-      flags.add("--raft.cluster-token=token-of-the-cluster-in-the-" + name);
+      flags.add("--raft.cluster-token=q7VdK2sXb9RwE4nGy6TzHc1MfJ8uLa3P-" + name);
       flags.add("--raft.initial-cluster=" + ClusterProcesses.initialCluster(nodes));
     }
     if (nodes.size() > 1) {

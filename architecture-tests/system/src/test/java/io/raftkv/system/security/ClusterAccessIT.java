@@ -40,7 +40,7 @@ final class ClusterAccessIT {
   private static final String OTHER_SECRET = "Qw2nB7vXc5mLk9jHg3fDs8aPo4iUy6tR";
   private static final String ADMIN_KEY = "rftkv_of-the-configuration-4711";
   private static final String ADMIN_PASSWORD = "plover-candle-1871";
-  private static final String CLUSTER_TOKEN = "only-for-nodes-0815";
+  private static final String CLUSTER_TOKEN = "q7VdK2sXb9RwE4nGy6TzHc1MfJ8uLa3P";
   private static final String PASSWORD = "ann-in-the-woodwork";
   private static final String API_KEY = "X-API-Key";
 

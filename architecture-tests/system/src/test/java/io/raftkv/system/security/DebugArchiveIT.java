@@ -115,7 +115,7 @@ final class DebugArchiveIT {
             "--auth.enabled",
             "--auth.jwt-secret=" + JWT_SECRET,
             "--auth.admin-key=" + ADMIN_KEY,
-            "--raft.cluster-token=" + MARK + "-only-for-nodes",
+            "--raft.cluster-token=" + MARK + "q7VdK2sXb9RwE4nGy6TzHc1MfJ8uLa3P",
             "--raft.cluster-name=" + MARK);
     ClusterNode last = cluster.node("n3");
     String address = last.addresses().httpAddress();

@@ -44,7 +44,7 @@ final class ShardMembersIT {
             folder.resolve("kvstore.yaml"),
             """
             raft:
-              cluster_token: only-for-nodes-0815
+              cluster_token: q7VdK2sXb9RwE4nGy6TzHc1MfJ8uLa3P
             auth:
               enabled: true
               jwt_secret: Zr8mS1xkTq3vWb6yNc0dLfHgPj5uAe2o

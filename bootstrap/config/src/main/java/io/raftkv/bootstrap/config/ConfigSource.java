@@ -88,6 +88,7 @@ public final class ConfigSource {
     StandbySettings.check(configuration);
     EncryptionSettings.check(configuration);
     TlsSettings.check(configuration);
+    PeerLinks.check(configuration);
     return configuration;
   }
 

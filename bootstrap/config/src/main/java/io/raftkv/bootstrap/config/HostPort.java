@@ -54,6 +54,12 @@ public record HostPort(String host, int port) {
     }
   }
 
+  /** Returns whether only this machine reaches a port that listens here. */
+  public boolean isLoopback() {
+    return isLiteral()
+        && (host.equals("localhost") || InetAddress.ofLiteral(host).isLoopbackAddress());
+  }
+
   /** Returns the address of a bound socket, without the first run of zeros in IPv6. */
   public static HostPort of(InetSocketAddress bound) {
     String host = bound.getAddress().getHostAddress();

@@ -22,6 +22,9 @@ public final class SecuritySettings {
     boolean allowsPlain = TransitionSettings.allowsPlain(configuration);
     return applicable(configuration)
         .filter(setting -> !configuration.text(setting).matches("(?i)|false|auto"))
+        .filter(
+            setting ->
+                !setting.equals(Settings.CLUSTER_TOKEN) || PeerLinks.areRequired(configuration))
         .map(Setting::name)
         .filter(name -> !(allowsPlain && name.startsWith("tls.")))
         .toList();
@@ -79,6 +82,9 @@ public final class SecuritySettings {
     if (!configuration.value(Settings.TLS_ENABLED)
         && !configuration.value(TlsSettings.PEER_ALLOW_PLAIN)) {
       settings.add(TlsSettings.PEER_ENABLED);
+    }
+    if (PeerLinks.dependOnToken(configuration)) {
+      settings.add(Settings.CLUSTER_TOKEN);
     }
     if (configuration.value(Settings.TLS_CLIENTS)) {
       OF_CLIENTS.forEach(settings);

@@ -269,13 +269,13 @@ public final class Settings {
           "",
           "all first members of a new cluster, the same list on each of them; start them together");
 
-  public static final Setting<String> CLUSTER_TOKEN =
+  public static final Setting<List<String>> CLUSTER_TOKEN =
       TABLE.secret(
           Scope.CLUSTER,
           "raft.cluster_token",
-          SettingType.TOKEN,
-          "the secret with which a node may join without an admin's credentials; if it is set and"
-              + " auth.enabled is false, no node joins without it");
+          SettingType.TOKEN.list(),
+          "the nodes' secret, from openssl rand -base64 32; it admits new nodes, and secures links"
+              + " that have no certificates; of several, the first is proved and all are accepted");
 
   public static final Setting<Duration> HEARTBEAT_TIMEOUT =
       TABLE.shared(

@@ -58,7 +58,8 @@ public final class TlsSettings {
           "tls.peer_enabled",
           SettingType.BOOL.orAuto(),
           "auto",
-          "whether nodes use TLS between them; auto follows tls.enabled");
+          "whether nodes use certificates between them; auto follows tls.enabled, and otherwise"
+              + " uses raft.cluster_token; false makes the links plain");
   public static final Setting<Optional<Path>> PEER_CERTIFICATE =
       TABLE.own(
           "tls.peer_cert_file",
@@ -140,8 +141,8 @@ public final class TlsSettings {
           "tls.peer_allow_plain",
           SettingType.BOOL,
           "false",
-          "also allow plain connections between nodes, and only those if the peers' files"
-              + " are invalid");
+          "also allow plain connections between nodes, until all have certificates or the token;"
+              + " the node then starts even if the peers' files are invalid");
 
   private static final List<Setting<?>> OF_CLIENTS = List.of(CRL_FILE, CLIENT_HOSTS);
   private static final List<Setting<?>> OF_PEERS =
@@ -157,13 +158,16 @@ public final class TlsSettings {
 
   private TlsSettings() {}
 
-  /** Returns whether the node has peers, and uses TLS with them. */
+  /** Returns whether the node has peers, and uses certificates with them. */
   public static boolean securesPeers(Configuration configuration) {
     return configuration.value(Settings.RAFT_ENABLED)
         && configuration.value(PEER_ENABLED).orElse(configuration.value(Settings.TLS_ENABLED));
   }
 
-  /** Returns whether the node uses TLS with its peers, and {@link #PEER_ALLOW_PLAIN} is off. */
+  /**
+   * Returns whether the node uses certificates with its peers, and {@link #PEER_ALLOW_PLAIN} is
+   * off.
+   */
   public static boolean requiresPeerTls(Configuration configuration) {
     return securesPeers(configuration) && !configuration.value(PEER_ALLOW_PLAIN);
   }

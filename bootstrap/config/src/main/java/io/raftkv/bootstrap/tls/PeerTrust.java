@@ -1,7 +1,6 @@
 package io.raftkv.bootstrap.tls;
 
 import java.net.InetAddress;
-import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -16,7 +15,7 @@ import org.apache.logging.log4j.Logger;
  * for a client. The same CA also signs clients' certificates, so its signature alone does not prove
  * a node. Thread-safe.
  */
-final class PeerTrust extends X509ExtendedTrustManager {
+final class PeerTrust extends EngineTrust {
   private static final Logger LOG = LogManager.getLogger(PeerTrust.class);
 
   /** JSSE's name for a key of any kind that signs. */
@@ -104,30 +103,6 @@ final class PeerTrust extends X509ExtendedTrustManager {
             cas.checkClientTrusted(chain, ANY_KEY);
           }
         });
-  }
-
-  @Override
-  public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
-      throws CertificateException {
-    throw new CertificateException("peers use SSLEngine only");
-  }
-
-  @Override
-  public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
-      throws CertificateException {
-    throw new CertificateException("peers use SSLEngine only");
-  }
-
-  @Override
-  public void checkClientTrusted(X509Certificate[] chain, String authType)
-      throws CertificateException {
-    throw new CertificateException("peers use SSLEngine only");
-  }
-
-  @Override
-  public void checkServerTrusted(X509Certificate[] chain, String authType)
-      throws CertificateException {
-    throw new CertificateException("peers use SSLEngine only");
   }
 
   @Override

@@ -103,7 +103,8 @@ final class ConfigSourceTest {
     Path config = folder.resolve("c.yaml");
     Files.writeString(
         config, "\uFEFFraft:\r\n  cluster_token: \u00e4\u20ac\r\n", Charset.forName(charset));
-    assertEquals("\u00e4\u20ac", run(Map.of(), "--config=" + config).value(Settings.CLUSTER_TOKEN));
+    assertEquals(
+        List.of("\u00e4\u20ac"), run(Map.of(), "--config=" + config).value(Settings.CLUSTER_TOKEN));
   }
 
   @Test
@@ -265,14 +266,14 @@ final class ConfigSourceTest {
   void theClusterTokenIsReadButNotPrinted() {
     Configuration configuration =
         run(Map.of("RAFTKV_RAFT__CLUSTER_TOKEN", "tell nobody", "RAFTKV_RAFT__NODE_ID", "n-1.a_B"));
-    assertEquals("tell nobody", configuration.value(Settings.CLUSTER_TOKEN));
+    assertEquals(List.of("tell nobody"), configuration.value(Settings.CLUSTER_TOKEN));
     assertEquals("n-1.a_B", configuration.value(Settings.NODE_ID));
     assertFalse(configuration.print().contains("nobody"));
     assertTrue(configuration.print().contains("  cluster_token: \"REDACTED\"  # variable"));
-    String line = refusal(Map.of("RAFTKV_RAFT__CLUSTER_TOKEN", "tell nobody\n"));
+    String line = refusal(Map.of("RAFTKV_RAFT__CLUSTER_TOKEN", "tell\nnobody"));
     assertTrue(line.contains("raft.cluster_token must be without control characters"), line);
     assertFalse(line.contains("nobody"), line);
-    assertEquals("", run(Map.of()).value(Settings.CLUSTER_TOKEN));
+    assertEquals(List.of(), run(Map.of()).value(Settings.CLUSTER_TOKEN));
     assertEquals("node1", run(Map.of()).value(Settings.NODE_ID));
   }
 

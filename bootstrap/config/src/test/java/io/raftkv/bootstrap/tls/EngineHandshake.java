@@ -56,6 +56,11 @@ final class EngineHandshake {
     new EngineHandshake(client, server).run();
   }
 
+  /** Runs a handshake between engines that know their roles. */
+  static void between(SSLEngine client, SSLEngine server) throws SSLException {
+    new EngineHandshake(client, server).run();
+  }
+
   private void run() throws SSLException {
     client.beginHandshake();
     server.beginHandshake();

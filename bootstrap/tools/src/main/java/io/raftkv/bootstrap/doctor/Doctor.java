@@ -55,6 +55,7 @@ public final class Doctor {
       checks.add(new CertificatesCheck(configuration, clock));
     }
     if (configuration.value(Settings.RAFT_ENABLED)) {
+      checks.add(new LinksCheck(configuration, found.isNew(), found.securityLines()));
       checks.add(new PeersCheck(configuration, runningNodes));
       checks.add(new SharedSettingsCheck(configuration, runningNodes));
     }

@@ -1,11 +1,14 @@
 package io.raftkv.bootstrap.doctor;
 
+import io.raftkv.adapters.raft.network.LinkProbe;
 import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.PeerLinks;
 import io.raftkv.bootstrap.config.PeerUrl;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.TransitionSettings;
 import io.raftkv.bootstrap.tls.NodeCertificates;
 import io.raftkv.bootstrap.tls.NodeTls;
+import io.raftkv.bootstrap.tls.TokenTls;
 import io.raftkv.trust.TlsException;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -112,6 +115,9 @@ final class PeersCheck implements Check {
       socket.connect(target, (int) CONNECT_TIMEOUT.toMillis());
       Duration connectTime = Duration.ofNanos(System.nanoTime() - began);
       socket.setSoTimeout((int) answerTimeout.toMillis());
+      if (PeerLinks.of(settings) == PeerLinks.TOKEN) {
+        return proveToken(peer, address, connectTime);
+      }
       if (tls.isPresent()) {
         shakeHands(socket, host, target.getPort(), tls.get());
       } else {
@@ -139,6 +145,28 @@ final class PeersCheck implements Check {
           address + " cannot be reached: " + e.getMessage(),
           "check the network between the nodes");
     }
+  }
+
+  private Finding proveToken(String peer, String address, Duration connectTime) throws IOException {
+    TokenTls token = new TokenTls(settings.value(Settings.CLUSTER_TOKEN));
+    return switch (LinkProbe.ask(address, token.alone(false, null))) {
+      case SECURED -> reached(peer, address, connectTime, true);
+      case PLAIN ->
+          PeerLinks.areRequired(settings)
+              ? Finding.fail(
+                  peer,
+                  address + " takes plain links instead of this token, as nodes of 1.3.0 do",
+                  LinksCheck.UPGRADE_STEP)
+              : Finding.warn(
+                  peer,
+                  address + " does not prove this token yet; the nodes will connect without TLS",
+                  "keep tls.peer_allow_plain until that node is upgraded and has the token");
+      case NONE ->
+          Finding.fail(
+              peer,
+              address + " does not share this node's raft.cluster_token",
+              "give all nodes the same token, or all of them certificates");
+    };
   }
 
   private Finding silent(String peer, String address, boolean connected) {

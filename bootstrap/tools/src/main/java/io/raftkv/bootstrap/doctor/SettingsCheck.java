@@ -4,6 +4,7 @@ import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.EtcdSettings;
 import io.raftkv.bootstrap.config.HostPort;
 import io.raftkv.bootstrap.config.ListenUrl;
+import io.raftkv.bootstrap.config.PeerLinks;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.TlsSettings;
 import io.raftkv.bootstrap.config.TransitionSettings;
@@ -120,14 +121,14 @@ final class SettingsCheck implements Check {
               + " do",
           "add a node, or remove one");
     }
-    if (isOpen(address) && !TlsSettings.requiresPeerTls(settings)) {
+    if (PeerLinks.exposedAddress(settings).isPresent() && !PeerLinks.areRequired(settings)) {
       warn(
-          Settings.TLS_ENABLED.name(),
+          TlsSettings.PEER_ENABLED.name(),
           "whoever reaches "
               + address
               + " can vote and write like a node, without any access control",
-          "set tls.enabled on all nodes, without tls.peer_enabled=false, or let only the nodes"
-              + " reach this port");
+          "give all nodes a raft.cluster_token or certificates, without tls.peer_enabled=false,"
+              + " and then remove tls.peer_allow_plain and tls.allow_plain");
     }
     boolean others = members.values().stream().anyMatch(member -> !isLoopback(hostOf(member)));
     if (others && isLoopback(address.host())) {

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class SettingsCheckTest {
   private static final String LOCAL = "--server.http-addr=127.0.0.1:8080";
   private static final String LOCAL_GRPC = "--server.grpc-addr=127.0.0.1:9090";
+  private static final String TOKEN = "--raft.cluster-token=q7VdK2sXb9RwE4nGy6TzHc1MfJ8uLa3P";
   private static final String SECRET = "0123456789012345678901234567890123456789";
 
   private static String check(String... flags) {
@@ -78,9 +79,28 @@ final class SettingsCheckTest {
   @Test
   void peersOnOtherMachinesNeedAnAddressAndTls() {
     String three = "--raft.initial-cluster=node1=a:7000,n2=b:7000,n3=c:7000";
+    String exposed = "--raft.raft-addr=a:7000";
     assertEquals("FAIL raft.raft_addr", check(LOCAL, "--raft.enabled", three));
     assertEquals(
-        "WARN tls.enabled", check(LOCAL, "--raft.enabled", three, "--raft.raft-addr=a:7000"));
+        "WARN tls.peer_enabled",
+        check(LOCAL, "--raft.enabled", three, exposed, "--tls.peer-enabled=false"));
+    assertEquals(
+        "WARN tls.peer_enabled",
+        check(LOCAL, "--raft.enabled", three, exposed, TOKEN, "--tls.peer-allow-plain"));
+    assertEquals("OK settings", check(LOCAL, "--raft.enabled", three, exposed, TOKEN));
+  }
+
+  @Test
+  void aTokenOnLinksThatWerePlainGetsTheUpgradeStep() {
+    var strict = Checked.configuration("--raft.enabled", TOKEN);
+    List<Finding> findings = new LinksCheck(strict, false, List.of()).check();
+    assertEquals("WARN raft.cluster_token", Checked.brief(findings));
+    assertTrue(findings.getFirst().advice().contains("tls.peer_allow_plain=true"));
+    assertEquals(
+        "OK raft.cluster_token",
+        Checked.brief(new LinksCheck(strict, false, List.of("raft.cluster_token")).check()));
+    var lenient = Checked.configuration("--raft.enabled", TOKEN, "--tls.peer-allow-plain");
+    assertEquals(List.of(), new LinksCheck(lenient, false, List.of()).check());
   }
 
   @ParameterizedTest

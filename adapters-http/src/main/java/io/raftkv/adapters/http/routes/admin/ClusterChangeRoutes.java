@@ -1,6 +1,7 @@
 package io.raftkv.adapters.http.routes.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.adapters.http.call.AuthHandler;
 import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.message.Json;
 import io.raftkv.adapters.http.message.RequestException;
@@ -35,6 +36,7 @@ public record ClusterChangeRoutes(Cluster cluster) {
         call,
         body -> {
           JoinRequest newcomer = newcomer(body);
+          AuthHandler.checkProof(call, newcomer);
           changed(
               call,
               cluster.join(newcomer),

@@ -12,8 +12,10 @@ import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.adapters.http.options.EdgeOptions;
 import io.raftkv.adapters.http.options.HttpOptions;
+import io.raftkv.application.admission.ClusterTokens;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
+import io.raftkv.application.api.admin.Cluster.JoinRequest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -364,6 +366,29 @@ final class ClusterChangeRoutesTest extends HttpTestCase {
   }
 
   @Test
+  void aProofOfTheTokenAdmitsOnlyItsOwnNode() throws IOException {
+    ClusterTokens tokens = new ClusterTokens(List.of("s3cret"));
+    byte[] body = NEW_NODE.getBytes(StandardCharsets.UTF_8);
+    JoinRequest own = new JoinRequest("n2", "node2:7000");
+    try (ServedStore guarded = new ServedStore("s3cret");
+        RawHttp client = guarded.connect()) {
+      for (String proof :
+          List.of(
+              new ClusterTokens(List.of("other")).proofFor(own),
+              tokens.proofFor(new JoinRequest("n3", "node2:7000")),
+              tokens.proofFor(new JoinRequest("n2", "node3:7000")),
+              tokens.proofFor(new JoinRequest("n2", "node2:7000", true)))) {
+        assertError(
+            401, "unauthenticated", client.call("POST", JOIN, body, "X-Cluster-Token: " + proof));
+      }
+      assertEquals(List.of(), List.copyOf(guarded.cluster.requests));
+      assertEquals(
+          200,
+          client.call("POST", JOIN, body, "X-Cluster-Token: " + tokens.proofFor(own)).status());
+    }
+  }
+
+  @Test
   void optionsDoNotPrintTheToken() {
     HttpOptions options =
         new HttpOptions(
@@ -377,7 +402,7 @@ final class ClusterChangeRoutesTest extends HttpTestCase {
             "1",
             true,
             false,
-            "s3cret",
+            new ClusterTokens(List.of("s3cret")),
             EdgeOptions.PLAIN,
             null,
             0);

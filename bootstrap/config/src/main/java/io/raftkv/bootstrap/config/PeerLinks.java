@@ -1,0 +1,75 @@
+package io.raftkv.bootstrap.config;
+
+import io.raftkv.application.syntax.PeerSocket;
+import java.util.Optional;
+
+/** The ways in which the settings protect the links between nodes. */
+public enum PeerLinks {
+  CERTIFICATES,
+  /** TLS with the keys that follow from {@code raft.cluster_token}. */
+  TOKEN,
+  /** Nothing. A standalone server, which has no links, has this value too. */
+  PLAIN;
+
+  private static final String MAKE_ONE = "the output of openssl rand -base64 32";
+
+  public static PeerLinks of(Configuration configuration) {
+    if (TlsSettings.securesPeers(configuration)) {
+      return CERTIFICATES;
+    }
+    return dependOnToken(configuration) && !configuration.value(Settings.CLUSTER_TOKEN).isEmpty()
+        ? TOKEN
+        : PLAIN;
+  }
+
+  /** Returns whether the node has peers, and neither certificates nor plain links are chosen. */
+  static boolean dependOnToken(Configuration configuration) {
+    return configuration.value(Settings.RAFT_ENABLED)
+        && configuration.value(TlsSettings.PEER_ENABLED).isEmpty()
+        && !TlsSettings.securesPeers(configuration);
+  }
+
+  /** Returns whether the peers' port refuses each caller that proves no certificate or token. */
+  public static boolean areRequired(Configuration configuration) {
+    return of(configuration) != PLAIN && !TransitionSettings.allowsPlainPeers(configuration);
+  }
+
+  /** Returns an address of the peers' port that other machines may reach; empty if none has one. */
+  public static Optional<HostPort> exposedAddress(Configuration configuration) {
+    return MemberSettings.listenAddresses(configuration).stream()
+        .filter(at -> !at.isLoopback() && PeerSocket.pathOf(at.toString()) == null)
+        .findFirst();
+  }
+
+  /** Refuses a port that is open to strangers by an omission, or by a guessable token. */
+  static void check(Configuration configuration) throws ConfigException {
+    if (!configuration.value(Settings.RAFT_ENABLED)) {
+      return;
+    }
+    for (String token : configuration.value(Settings.CLUSTER_TOKEN)) {
+      String weakness = GuessableTokens.weaknessOf(token);
+      if (weakness != null) {
+        throw configuration.error(
+            Settings.CLUSTER_TOKEN,
+            "it can be guessed, since "
+                + weakness
+                + "; use "
+                + MAKE_ONE
+                + ", the same on all nodes. To upgrade from 1.3.0, give each upgraded node the new"
+                + " token, and also tls.peer_allow_plain=true if the nodes have no certificates");
+      }
+    }
+    Optional<HostPort> exposed = exposedAddress(configuration);
+    if (exposed.isPresent() && dependOnToken(configuration) && of(configuration) == PLAIN) {
+      throw configuration.error(
+          Settings.RAFT_ADDR,
+          "whoever reaches "
+              + exposed.get()
+              + " could act as a node; give all nodes the same raft.cluster_token ("
+              + MAKE_ONE
+              + "), or certificates (tls.enabled), or set tls.peer_enabled=false to stay open. To"
+              + " upgrade from 1.3.0, set the token and tls.peer_allow_plain=true, and remove the"
+              + " latter in a second rolling restart");
+    }
+  }
+}
