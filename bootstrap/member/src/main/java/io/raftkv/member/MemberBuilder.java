@@ -53,6 +53,22 @@ public final class MemberBuilder {
     return this;
   }
 
+  /**
+   * Sets the secret that all instances share: the output of {@code openssl rand -base64 32}. With
+   * it, the members authenticate each other and encrypt their links. A member beyond loopback needs
+   * a token or certificates.
+   *
+   * @param token one token; while it is replaced, two with a comma between
+   * @throws IllegalArgumentException if the token is null or empty, as an unset variable is
+   */
+  public MemberBuilder clusterToken(@Nullable String token) {
+    if (token == null || token.isBlank()) {
+      throw new IllegalArgumentException(
+          "clusterToken: there is none; give all instances the same output of openssl rand -base64 32");
+    }
+    return setting("raft.cluster_token", token);
+  }
+
   /** Sets the part of the heap that the member may use: 64 MiB by default, and at least. */
   public MemberBuilder memory(long bytes) {
     if (bytes <= 0) {

@@ -42,6 +42,13 @@ final class MemberBuilderTest {
         "--server.enable_grpc=false");
   }
 
+  @Test
+  void anUnsetVariableIsNoToken() {
+    assertHas(builder("a").clusterToken("old,new"), "--raft.cluster_token=old,new");
+    assertThrows(IllegalArgumentException.class, () -> builder("a").clusterToken(null));
+    assertThrows(IllegalArgumentException.class, () -> builder("a").clusterToken(""));
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"", "h1:1", "a=h1:1,", "a=h1:1,a=h2:2"})
   void aMalformedListIsRefused(String list) {

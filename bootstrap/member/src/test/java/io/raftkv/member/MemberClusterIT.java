@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Members that form, enter and leave a cluster with nothing but their peers' ports. */
 final class MemberClusterIT {
   private static final String KEY = "the-admin-key-of-this-test-and-no-other";
-  private static final String TOKEN = "the-token-of-this-cluster-and-no-other";
+  private static final String TOKEN = "q7VdK2sXb9RwE4nGy6TzHc1MfJ8uLa3P";
 
   @TempDir Path folder;
 
@@ -80,7 +80,7 @@ final class MemberClusterIT {
         .setting("auth.enabled", "true")
         .setting("auth.admin_key", KEY)
         .setting("auth.jwt_secret", "0123456789abcdef".repeat(2))
-        .setting("raft.cluster_token", token)
+        .clusterToken(token)
         .client(client -> client.apiKey(KEY));
   }
 }

@@ -3,6 +3,7 @@ package io.raftkv.member.spring;
 import io.raftkv.member.MemberBuilder;
 import io.raftkv.member.RaftKvMember;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,7 @@ import org.springframework.util.unit.DataSize;
  * @param address Address of this instance for its peers, if it is not among the members. It then
  *     joins as a learner.
  * @param memory Part of the heap that the member may use: 64MB by default, and at least.
- * @param settings Further settings of the server by their names, such as tls.enabled.
+ * @param settings Further settings of the server by their names, such as raft.cluster_token.
  */
 @ConfigurationProperties("raftkv.member")
 public record MemberProperties(
@@ -46,8 +47,17 @@ public record MemberProperties(
     if (memory != null) {
       builder.memory(memory.toBytes());
     }
-    settings.forEach(builder::setting);
+    // Spring lists the sources that take precedence first.
+    Map<String, String> byName = new LinkedHashMap<>();
+    settings.forEach((key, value) -> byName.putIfAbsent(settingOf(key), value));
+    byName.forEach(builder::setting);
     return builder;
+  }
+
+  /** Spring makes a dot of each underscore in a variable, but a setting's name has only one dot. */
+  private static String settingOf(String key) {
+    int name = key.indexOf('.') + 1;
+    return key.substring(0, name) + key.substring(name).replaceAll("[.-]", "_");
   }
 
   /** Returns the name, and no secret. */
