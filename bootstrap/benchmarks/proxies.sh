@@ -23,7 +23,8 @@ declare -A json=([direct]=$nodes [haproxy]=$(at 6) [nginx]=$(at 7))
 
 create_cluster store raftkv 3
 for n in 1 2 3; do
-  start_node store "$n" "KVSTORE_OPTS=-Xmx1g ${KVSTORE_OPTS:-}" --server.enable-grpc=false "--etcd.addr=$(at "$n")"
+  start_node store "$n" "KVSTORE_OPTS=-Xmx1g ${KVSTORE_OPTS:-}" --server.enable-grpc=false "--etcd.addr=$(at "$n")" \
+    --auth.enabled=false
 done
 for n in 1 2 3; do
   curl -sf --retry 60 --retry-delay 1 --retry-all-errors -o /dev/null "http://${client[store/$n]}/ready"

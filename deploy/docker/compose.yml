@@ -24,6 +24,9 @@ x-cluster: &cluster
   RAFTKV_RAFT__INITIAL_CLUSTER: raftkv-1=raftkv-1:7000,raftkv-2=raftkv-2:7000,raftkv-3=raftkv-3:7000
   # A node that lost its volume joins the cluster again as a new member through this address.
   RAFTKV_RAFT__JOIN_ADDR: http://haproxy:8080
+  # Only this machine and the other containers reach the nodes, so they ask nobody for credentials.
+  RAFTKV_AUTH__ENABLED: "false"
+  RAFTKV_TLS__PEER_ENABLED: "false"
   RAFTKV_ETCD__ADDR: ":2379"
   # HAProxy sends the address of the client.
   RAFTKV_SERVER__TRUSTED_PROXIES: 172.16.0.0/12,192.168.0.0/16
@@ -63,6 +66,9 @@ services:
   haproxy:
     image: haproxy:3.0-alpine
     restart: unless-stopped
+    environment:
+      BIND_STATS: "*:8404" # for Prometheus
+      HTTP_HOSTS: localhost 127.0.0.1 haproxy
     ports: ["127.0.0.1:8080:8080", "127.0.0.1:9090:9090", "127.0.0.1:8404:8404"]
     volumes: ["../haproxy/haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro"]
 

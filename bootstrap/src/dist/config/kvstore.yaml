@@ -97,7 +97,7 @@
 #  zone: ""
 
 #auth:                             # if enabled, clients need credentials; see docs/security.md
-#  enabled: false
+#  enabled: auto                   # auto: only this machine is served; false: everybody is
 #  jwt_secret: ""                  # required if enabled: at least 32 random bytes, the same on all
 #                                  # nodes; in a list, the first signs and all verify
 #  token_expiry: 1h0m0s

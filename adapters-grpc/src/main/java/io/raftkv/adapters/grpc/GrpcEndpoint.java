@@ -106,13 +106,11 @@ public final class GrpcEndpoint {
   private static void configure(NettyServerBuilder builder, GrpcOptions options) {
     builder.handshakeTimeout(HANDSHAKE.toMillis(), TimeUnit.MILLISECONDS);
     ServerTls tls = options.tls();
-    if (tls != null && tls.allowsPlain()) {
+    if (tls != null) {
       builder.protocolNegotiator(
           new GrpcTlsDetection(
               InternalProtocolNegotiators.serverTls(new ReloadingSslContext(tls)),
-              InternalProtocolNegotiators.serverPlaintext()));
-    } else if (tls != null) {
-      builder.sslContext(new ReloadingSslContext(tls));
+              tls.allowsPlain() ? InternalProtocolNegotiators.serverPlaintext() : null));
     }
   }
 

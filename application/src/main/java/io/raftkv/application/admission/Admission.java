@@ -102,6 +102,11 @@ public sealed interface Admission {
               && admissionControl.missingSetting(Action.READ_KEYS) == null);
     }
 
+    /** Returns whether the node refuses all callers on other machines, as its peers then do. */
+    public boolean isLocalOnly() {
+      return admissionControl.isLocalOnly();
+    }
+
     /**
      * Returns whether the caller may see hashes of the state, which would help to guess values. An
      * anonymous caller may not while unapplied entries might enable authentication.

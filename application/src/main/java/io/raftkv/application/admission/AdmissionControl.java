@@ -1,5 +1,6 @@
 package io.raftkv.application.admission;
 
+import io.raftkv.application.api.Arrival;
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.Origin;
 import io.raftkv.application.api.Refusal;
@@ -38,11 +39,18 @@ public final class AdmissionControl {
   private final Scheduler scheduler;
   private final RateLimiter limiter;
   private final SecurityGate gate;
+  private final LocalOnly localOnly;
   private final Fairness fairness;
 
-  /** Creates the admission control of a node without peers. */
+  /** Creates the admission control of an open node without peers. */
   public AdmissionControl(AccessControl access, RateLimiter limiter, Scheduler scheduler) {
-    this(access, limiter, scheduler, SecurityGate.OPEN, Fairness.withDefaults(scheduler));
+    this(
+        access,
+        limiter,
+        scheduler,
+        SecurityGate.OPEN,
+        LocalOnly.OFF,
+        Fairness.withDefaults(scheduler));
   }
 
   public AdmissionControl(
@@ -50,7 +58,9 @@ public final class AdmissionControl {
       RateLimiter limiter,
       Scheduler scheduler,
       SecurityGate gate,
+      LocalOnly localOnly,
       Fairness fairness) {
+    this.localOnly = localOnly;
     this.fairness = fairness;
     this.gate = gate;
     this.access = access;
@@ -60,7 +70,27 @@ public final class AdmissionControl {
 
   /** Returns the same admission control without the rate limit, for monitoring. */
   public AdmissionControl unlimited() {
-    return new AdmissionControl(access, RateLimiter.NONE, scheduler, gate, fairness);
+    return new AdmissionControl(access, RateLimiter.NONE, scheduler, gate, localOnly, fairness);
+  }
+
+  /** Returns the same admission control without the rule {@link LocalOnly}, as for probes. */
+  public AdmissionControl forAllMachines() {
+    return new AdmissionControl(access, limiter, scheduler, gate, LocalOnly.OFF, fairness);
+  }
+
+  /** Returns whether the node now refuses all callers on other machines. */
+  public boolean isLocalOnly() {
+    return localOnly.refusesOtherMachines() && !access.isEnabled();
+  }
+
+  /** Returns why the node refuses a request that needs no credentials; null if it does not. */
+  public @Nullable Problem refusalOf(Arrival arrival) {
+    return access.isEnabled() ? null : localOnly.refusal(arrival);
+  }
+
+  private @Nullable Problem refusalOfUnchecked(Origin origin) {
+    Arrival arrival = localOnly.isOn() ? origin.arrival() : null;
+    return arrival == null ? null : localOnly.refusal(arrival);
   }
 
   /** Returns whether the node serves requests about users, tokens and API keys now. */
@@ -109,9 +139,15 @@ public final class AdmissionControl {
   /**
    * Counts a request that needs no credentials. The rate limit counts it by the client's address.
    *
-   * @return the problem of a client that sends too many requests; null if the request may continue
+   * @return the problem of a client that the node does not serve, or that sends too many requests;
+   *     null if the request may continue
    */
   public @Nullable Problem count(Origin origin) {
+    Problem refusal = localOnly.isOn() && !access.isEnabled() ? refusalOfUnchecked(origin) : null;
+    return refusal == null ? countUnknown(origin) : refusal;
+  }
+
+  private @Nullable Problem countUnknown(Origin origin) {
     return count(new Caller.Unchecked(origin), false);
   }
 
@@ -178,7 +214,7 @@ public final class AdmissionControl {
    * the audit log if the node checks credentials.
    */
   public Admission refuse(Problem why, Origin origin, Action action, String name) {
-    Problem excess = count(origin);
+    Problem excess = countUnknown(origin);
     if (excess != null) {
       return new Admission.Refused(excess);
     }
@@ -201,6 +237,11 @@ public final class AdmissionControl {
   }
 
   private Admission decide(Caller caller, Action action, String name, boolean authorizes) {
+    Problem refusal =
+        caller instanceof Caller.Unchecked ? refusalOfUnchecked(caller.origin()) : null;
+    if (refusal != null) {
+      return new Admission.Refused(refusal);
+    }
     if (isGated(action) && gate.isPending()) {
       return new Admission.Later(
           gate.whenKnown()
@@ -242,7 +283,7 @@ public final class AdmissionControl {
   }
 
   private Admission rejected(String reason, Origin origin) {
-    Problem excess = count(origin);
+    Problem excess = countUnknown(origin);
     return new Admission.Refused(excess == null ? Problems.unauthenticated(reason) : excess);
   }
 

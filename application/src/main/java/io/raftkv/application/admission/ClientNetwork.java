@@ -5,7 +5,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
 
-/** Names the networks by which the requests and attempts of clients are counted. */
+/** Tells from which network or machine a client's address comes. */
 public final class ClientNetwork {
   /**
    * The length of the part of an IPv6 address that names a network. The owner of a network has all
@@ -17,6 +17,14 @@ public final class ClientNetwork {
   private static final String ZEROS = ":0:0:0:0";
 
   private ClientNetwork() {}
+
+  /**
+   * Returns whether a connection with these ends began on this machine. The system gives such a
+   * connection the called address as its source, or another address of loopback.
+   */
+  public static boolean isSameMachine(InetAddress client, InetAddress called) {
+    return client.equals(called) || (client.isLoopbackAddress() && called.isLoopbackAddress());
+  }
 
   /** Returns the address, or for IPv6 the network that contains the address. */
   public static String of(InetAddress address) {

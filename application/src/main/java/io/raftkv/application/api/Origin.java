@@ -29,6 +29,11 @@ public interface Origin {
    */
   boolean isLocal();
 
+  /** Returns how the request has reached a port for clients; null if it came from a peer. */
+  default @Nullable Arrival arrival() {
+    return null;
+  }
+
   /** Returns the ids under which logs know the request. */
   RequestTrace trace();
 

@@ -249,6 +249,7 @@ final class AdmissionControlTest {
                 RateLimiter.NONE,
                 RealTime.SCHEDULER,
                 gate,
+                LocalOnly.OFF,
                 Fairness.withDefaults(RealTime.SCHEDULER))
             .unlimited();
     Admission.Later waiting =

@@ -13,6 +13,7 @@ import io.raftkv.application.account.AuthStore;
 import io.raftkv.application.account.RoleService;
 import io.raftkv.application.account.SessionService;
 import io.raftkv.application.admission.AdmissionControl;
+import io.raftkv.application.admission.LocalOnly;
 import io.raftkv.application.admission.SecurityGate;
 import io.raftkv.application.api.admin.Standby;
 import io.raftkv.application.api.auth.AccessControl;
@@ -67,8 +68,10 @@ public interface AccessModule {
       RateLimiter limiter,
       Environment environment,
       SecurityGate gate,
+      LocalOnly localOnly,
       Fairness fairness) {
-    return new AdmissionControl(access, limiter, environment.scheduler(), gate, fairness);
+    return new AdmissionControl(
+        access, limiter, environment.scheduler(), gate, localOnly, fairness);
   }
 
   @Provides

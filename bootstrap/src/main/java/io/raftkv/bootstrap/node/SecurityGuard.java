@@ -70,7 +70,7 @@ public final class SecurityGuard {
   /** Returns why the node must not start, or null. Call this method first. It changes no file. */
   @Nullable String rejectionReason() {
     isUndecided =
-        !configuration.isSet(Settings.AUTH_ENABLED) && (stored.contains(UNDECIDED) || isNew);
+        SecuritySettings.leavesAuthOut(configuration) && (stored.contains(UNDECIDED) || isNew);
     boolean isMember = configuration.value(Settings.RAFT_ENABLED);
     if (isMember) {
       members.resume(isNew && stored.isEmpty() ? NEW_FOLDER : stored);

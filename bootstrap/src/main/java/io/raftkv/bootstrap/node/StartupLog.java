@@ -1,6 +1,7 @@
 package io.raftkv.bootstrap.node;
 
 import io.raftkv.adapters.storage.offline.IoErrors;
+import io.raftkv.application.admission.LocalOnly;
 import io.raftkv.application.api.auth.AccessControl;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.port.log.LogStart;
@@ -11,6 +12,7 @@ import io.raftkv.bootstrap.config.ListenUrl;
 import io.raftkv.bootstrap.config.MemberSettings;
 import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.PeerLinks;
+import io.raftkv.bootstrap.config.SecuritySettings;
 import io.raftkv.bootstrap.config.Setting;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.StoreBudget;
@@ -30,6 +32,7 @@ final class StartupLog {
 
   private final Configuration configuration;
   private final AccessControl access;
+  private final LocalOnly localOnly;
   private final Endpoints endpoints;
   private final Group group;
   private final NodeState status;
@@ -39,12 +42,14 @@ final class StartupLog {
   StartupLog(
       Configuration configuration,
       AccessControl access,
+      LocalOnly localOnly,
       Endpoints endpoints,
       Group group,
       NodeState status,
       NodeValues values) {
     this.configuration = configuration;
     this.access = access;
+    this.localOnly = localOnly;
     this.endpoints = endpoints;
     this.group = group;
     this.status = status;
@@ -93,11 +98,7 @@ final class StartupLog {
               + " key; remove it once all clients send credentials");
     }
     if (!access.isEnabled()) {
-      for (Setting<HostPort> address : forgottenAddresses(configuration)) {
-        LOG.warn(
-            "{} is not set, so that port serves all keys on all interfaces, unlike the others; set it",
-            address.name());
-      }
+      logWhoIsServed();
     }
     // Log collectors have no use for the line, but people who read text do.
     if (configuration.value(Settings.LOG_FORMAT).equals("text")
@@ -107,6 +108,21 @@ final class StartupLog {
           "The web console is at {}://{}/ui",
           configuration.value(Settings.TLS_ENABLED) ? "https" : "http",
           status.address());
+    }
+  }
+
+  /** Tells whom a node without access control serves. */
+  private void logWhoIsServed() {
+    if (!localOnly.refusesOtherMachines()) {
+      for (Setting<HostPort> address : forgottenAddresses(configuration)) {
+        LOG.warn(
+            "{} is not set, so that port serves all keys on all interfaces, unlike the others; set it",
+            address.name());
+      }
+    } else if (!SecuritySettings.protectedAddresses(configuration).isEmpty()) {
+      LOG.info(
+          "without access control, this node serves only its own machine; auth.enabled=true"
+              + " switches access control on, and auth.enabled=false serves everybody");
     }
   }
 

@@ -13,6 +13,7 @@ import io.raftkv.adapters.raft.network.PeerDebugTransport;
 import io.raftkv.application.admission.AdmissionControl;
 import io.raftkv.application.admission.ClusterLoad;
 import io.raftkv.application.admission.ClusterTokens;
+import io.raftkv.application.admission.LocalOnly;
 import io.raftkv.application.admission.ServerTls;
 import io.raftkv.application.admission.SlowRequests;
 import io.raftkv.application.admission.StandbyFeed;
@@ -40,6 +41,7 @@ import io.raftkv.bootstrap.config.HeapBudget;
 import io.raftkv.bootstrap.config.HostPort;
 import io.raftkv.bootstrap.config.ListenUrl;
 import io.raftkv.bootstrap.config.NodeVersion;
+import io.raftkv.bootstrap.config.SecuritySettings;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.TlsSettings;
 import io.raftkv.bootstrap.config.TransitionSettings;
@@ -279,7 +281,8 @@ interface EndpointModule {
                 configuration.value(EtcdSettings.STRICT_RECONFIG),
                 configuration.value(EtcdSettings.PROGRESS_INTERVAL),
                 configuration.value(EtcdSettings.CERTIFICATE_LOGINS),
-                configuration.value(EtcdSettings.RENEW_TOKENS)),
+                configuration.value(EtcdSettings.RENEW_TOKENS),
+                configuration.isOfEtcd()),
             new EtcdOptions.Grpc(
                 Math.toIntExact(configuration.value(EtcdSettings.MAX_STREAMS)),
                 configuration.value(EtcdSettings.KEEPALIVE_MIN_TIME),
@@ -342,6 +345,24 @@ interface EndpointModule {
             .filter(address -> !address.isEveryInterface())
             .map(HostPort::host)
             .orElse(host));
+  }
+
+  @Provides
+  @Singleton
+  static LocalOnly localOnly(Configuration configuration, AdvertisedHosts advertised) {
+    if (!SecuritySettings.leavesAuthOut(configuration)) {
+      return LocalOnly.OFF;
+    }
+    List<String> names = new ArrayList<>();
+    // Only HTTP needs names, and the machine's own name may take a request to the name service.
+    if (configuration.value(Settings.ENABLE_HTTP)
+        || (EtcdSettings.isEnabled(configuration) && !configuration.isOfEtcd())) {
+      String machine = hostName();
+      names.addAll(
+          List.of(
+              advertised.http(), advertised.etcd(), machine, machine.replaceFirst("\\..*", "")));
+    }
+    return LocalOnly.on(SecuritySettings.requiresCertificates(configuration), names);
   }
 
   private static String ownName(Configuration configuration) {

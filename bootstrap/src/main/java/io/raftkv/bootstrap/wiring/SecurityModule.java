@@ -20,6 +20,7 @@ import io.raftkv.bootstrap.access.JwtTokens;
 import io.raftkv.bootstrap.audit.AuditTrail;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.EtcdSettings;
+import io.raftkv.bootstrap.config.SecuritySettings;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.TransitionSettings;
 import io.raftkv.bootstrap.core.AccessOptions;
@@ -48,7 +49,7 @@ interface SecurityModule {
   static AccessOptions options(
       Configuration configuration, SecurityGuard guard, Optional<Credentials.ApiKey> soleKey) {
     return new AccessOptions(
-        configuration.value(Settings.AUTH_ENABLED),
+        SecuritySettings.hasAuth(configuration),
         guard::requiresCredentials,
         TransitionSettings.allowsAnonymous(configuration),
         soleKey,

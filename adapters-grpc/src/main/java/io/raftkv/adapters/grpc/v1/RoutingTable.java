@@ -23,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,10 @@ public final class RoutingTable implements ServerInterceptor {
 
   /** The name of this API among the addresses of a member. */
   private static final String API = "grpc";
+
+  /** The addresses of nodes on this machine, which also serve the callers that this node serves. */
+  private static final Pattern LOOPBACK =
+      Pattern.compile("(localhost|127\\.[0-9.]+|\\[::1]):[0-9]+");
 
   private final Cluster cluster;
   private final Shards shards;
@@ -86,7 +91,9 @@ public final class RoutingTable implements ServerInterceptor {
     Map<String, Node> serving = new HashMap<>();
     for (Cluster.Member member : cluster.lastReported()) {
       String address = member.addresses().get(API);
-      if (address != null && member.unavailableReason() == null) {
+      if (address != null
+          && member.unavailableReason() == null
+          && (!caller.isLocalOnly() || LOOPBACK.matcher(address).matches())) {
         serving.put(
             member.id(), Node.newBuilder().setAddress(address).setTag(tag(member.id())).build());
       }

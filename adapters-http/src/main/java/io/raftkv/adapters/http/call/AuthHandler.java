@@ -34,10 +34,12 @@ public final class AuthHandler {
 
   private final AdmissionControl admissionControl;
   private final AdmissionControl unlimited;
+  private final AdmissionControl forProbes;
 
   AuthHandler(AdmissionControl admissionControl) {
     this.admissionControl = admissionControl;
     this.unlimited = admissionControl.unlimited();
+    this.forProbes = unlimited.forAllMachines();
   }
 
   /** Returns whether this node has accounts now. */
@@ -60,7 +62,7 @@ public final class AuthHandler {
    *     call continues later, it responds with the error itself
    */
   void pass(HttpCall call, Rule rule, Runnable next) {
-    AdmissionControl used = call.route().isForMonitoring() ? unlimited : admissionControl;
+    AdmissionControl used = admissionControlOf(call.route());
     Action action = rule.action();
     if (action == null) {
       Problem excess =
@@ -78,6 +80,13 @@ public final class AuthHandler {
             ? used.admit(credentials(call), call.origin(), action, call.name())
             : newcomer,
         next);
+  }
+
+  private AdmissionControl admissionControlOf(Route route) {
+    if (route.isProbe()) {
+      return forProbes;
+    }
+    return route.isForMonitoring() ? unlimited : admissionControl;
   }
 
   /**

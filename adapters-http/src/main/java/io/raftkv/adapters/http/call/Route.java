@@ -15,11 +15,15 @@ public final class Route {
   /** Routes without a rate limit, so that busy clients cannot keep monitoring from the node. */
   private static final Set<String> MONITORING = Set.of("/health", "/ready", "/metrics");
 
+  /** Routes that answer every machine, also on a node that serves only its own. */
+  private static final Set<String> PROBES = Set.of("/health", "/ready");
+
   /** The route of all unknown paths, which therefore share one metric series. */
   public static final Route UNMATCHED = new Route("unmatched");
 
   private final String template;
   private final boolean forMonitoring;
+  private final boolean isProbe;
   private final Map<HttpString, Entry> entries = new LinkedHashMap<>();
   private boolean longLived;
   private boolean vital;
@@ -29,6 +33,7 @@ public final class Route {
   private Route(String template) {
     this.template = template;
     this.forMonitoring = MONITORING.contains(template);
+    this.isProbe = PROBES.contains(template);
   }
 
   /** Handles a call to its end. May throw {@link RequestException}. */
@@ -141,6 +146,10 @@ public final class Route {
   /** Returns whether the route is for monitoring, which works however busy the node is. */
   boolean isForMonitoring() {
     return forMonitoring;
+  }
+
+  boolean isProbe() {
+    return isProbe;
   }
 
   public String template() {

@@ -1,6 +1,8 @@
 package io.raftkv.adapters.http.edge;
 
 import io.raftkv.adapters.http.options.TrustedProxies;
+import io.raftkv.application.admission.ClientNetwork;
+import io.raftkv.application.api.Arrival;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.HeaderMap;
 import io.undertow.util.HeaderValues;
@@ -8,9 +10,10 @@ import io.undertow.util.Headers;
 import io.undertow.util.HttpString;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,17 +30,19 @@ final class ClientAddressResolver {
   private static final HttpString X_FORWARDED_FOR = new HttpString("X-Forwarded-For");
   private static final String X_FORWARDED = "X-FORWARDED";
 
-  /** Headers that reveal a proxy, in upper case. */
-  private static final Set<String> PROXY_HEADERS =
-      Set.of(
-          "FORWARDED",
-          "VIA",
-          "X-REAL-IP",
-          "X-CLIENT-IP",
-          "X-ORIGINAL-FORWARDED-FOR",
-          "X-CLUSTER-CLIENT-IP",
-          "TRUE-CLIENT-IP",
-          "CF-CONNECTING-IP");
+  /** Headers that reveal a proxy. Their comparison ignores case. */
+  private static final Set<HttpString> PROXY_HEADERS =
+      Stream.of(
+              "FORWARDED",
+              "VIA",
+              "X-REAL-IP",
+              "X-CLIENT-IP",
+              "X-ORIGINAL-FORWARDED-FOR",
+              "X-CLUSTER-CLIENT-IP",
+              "TRUE-CLIENT-IP",
+              "CF-CONNECTING-IP")
+          .map(HttpString::new)
+          .collect(Collectors.toUnmodifiableSet());
 
   private static final Pattern LOOPBACK_HOST =
       Pattern.compile("(localhost|127\\.0\\.0\\.1|\\[::1])(:[0-9]{1,5})?");
@@ -51,19 +56,28 @@ final class ClientAddressResolver {
     return lines == null || !proxies.trusts(peer) ? peer : forwarded(peer, lines, proxies);
   }
 
+  /** Returns how the request has arrived. A proxy on this machine is recognised by its headers. */
+  static Arrival arrival(HttpServerExchange exchange) {
+    InetSocketAddress called = exchange.getDestinationAddress();
+    return new Arrival(
+        called != null
+            && ClientNetwork.isSameMachine(peer(exchange), called.getAddress())
+            && !hasProxyHeader(exchange.getRequestHeaders()),
+        exchange.getConnection().getSslSession() != null,
+        exchange.getRequestHeaders().getFirst(Headers.HOST));
+  }
+
   /**
    * Returns whether the request certainly comes from this machine: over loopback, not through a
    * proxy, and not from a script of another web page.
    *
-   * <p>A proxy on this machine that the configuration does not name sends remote clients' requests
-   * over loopback too. It is recognised by its headers, or by HTTP/1.0, which nginx uses by
-   * default.
+   * <p>HTTP/1.0 counts as a proxy's request too, since nginx uses it by default.
    */
   static boolean isLocal(HttpServerExchange exchange) {
     return peer(exchange).isLoopbackAddress()
         && exchange.isHttp11()
         && hasNoForeignOrigin(exchange.getRequestHeaders())
-        && !hasProxyHeader(exchange.getRequestHeaders());
+        && arrival(exchange).isFromThisMachine();
   }
 
   /**
@@ -85,9 +99,10 @@ final class ClientAddressResolver {
   }
 
   private static boolean hasProxyHeader(HeaderMap headers) {
-    for (HttpString name : headers.getHeaderNames()) {
-      String upper = name.toString().toUpperCase(Locale.ROOT);
-      if (upper.startsWith(X_FORWARDED) || PROXY_HEADERS.contains(upper)) {
+    for (HeaderValues header : headers) {
+      HttpString name = header.getHeaderName();
+      if (PROXY_HEADERS.contains(name)
+          || name.toString().regionMatches(true, 0, X_FORWARDED, 0, X_FORWARDED.length())) {
         return true;
       }
     }

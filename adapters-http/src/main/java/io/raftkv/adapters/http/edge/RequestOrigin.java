@@ -4,6 +4,7 @@ import io.raftkv.adapters.http.message.PercentDecoding;
 import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.adapters.http.options.TrustedProxies;
 import io.raftkv.application.admission.ClientNetwork;
+import io.raftkv.application.api.Arrival;
 import io.raftkv.application.fairness.ClientRequest;
 import io.raftkv.application.trace.RequestTrace;
 import io.raftkv.domain.label.ChangeLabel;
@@ -100,6 +101,11 @@ public final class RequestOrigin implements ClientRequest.Tracked {
   @Override
   public boolean isLocal() {
     return ClientAddressResolver.isLocal(exchange);
+  }
+
+  @Override
+  public Arrival arrival() {
+    return ClientAddressResolver.arrival(exchange);
   }
 
   @Override

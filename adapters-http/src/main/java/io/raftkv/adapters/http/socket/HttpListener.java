@@ -21,6 +21,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
+import org.jspecify.annotations.Nullable;
 import org.xnio.IoUtils;
 import org.xnio.OptionMap;
 import org.xnio.Options;
@@ -116,9 +117,9 @@ public final class HttpListener {
       ConnectionLimit limit =
           new ConnectionLimit(options.maxConnections(), SPARE_CONNECTIONS, System::nanoTime);
       HttpOpenListener connections = new HttpOpenListener(buffers, protocolOptions(options));
-      connections.setRootHandler(expectingNext(handler));
+      connections.setRootHandler(expectingNext(handler, tls));
       HttpOpenListener spareConnections = new HttpOpenListener(buffers, protocolOptions(options));
-      spareConnections.setRootHandler(expectingNext(beyondLimit));
+      spareConnections.setRootHandler(expectingNext(beyondLimit, tls));
       BiConsumer<StreamConnection, ConnectionLimit.Slot> serve =
           (served, slot) -> {
             HeadSize head = new HeadSize(headBytesMax(options));
@@ -146,11 +147,12 @@ public final class HttpListener {
   }
 
   /** Returns a handler that also prepares the connection for the next request. */
-  private static HttpHandler expectingNext(HttpHandler handler) {
+  private static HttpHandler expectingNext(HttpHandler handler, @Nullable TlsConnections tls) {
+    HttpHandler marking = tls == null ? handler : tls.markingProxied(handler);
     return exchange -> {
       // Undertow runs the first listener last, as this one needs it.
       exchange.addExchangeCompleteListener(RequestStartConduit::expectNext);
-      handler.handleRequest(exchange);
+      marking.handleRequest(exchange);
     };
   }
 

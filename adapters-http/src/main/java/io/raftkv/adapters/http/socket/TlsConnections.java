@@ -3,10 +3,15 @@ package io.raftkv.adapters.http.socket;
 import io.raftkv.application.admission.ConnectionLimit;
 import io.raftkv.application.admission.ServerTls;
 import io.undertow.protocols.ssl.UndertowXnioSsl;
+import io.undertow.server.HttpHandler;
+import io.undertow.server.protocol.http.HttpServerConnection;
+import io.undertow.util.Headers;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.logging.log4j.LogManager;
@@ -41,6 +46,9 @@ final class TlsConnections {
   private final ParseErrorHandler parseErrors;
   private final OptionMap options;
 
+  /** The open connections that have begun with a proxy's header. */
+  private final Set<StreamConnection> proxied = ConcurrentHashMap.newKeySet();
+
   TlsConnections(
       ServerTls tls, Xnio xnio, Duration handshakeTimeout, ParseErrorHandler parseErrors) {
     this.tls = tls;
@@ -67,19 +75,31 @@ final class TlsConnections {
    * may be. Called on the connection's I/O thread.
    */
   void accept(StreamConnection tcp, ConnectionLimit.Slot slot, Consumer<StreamConnection> serve) {
-    if (!tls.allowsPlain()) {
-      serve.accept(wrap(tcp));
-      return;
-    }
     HttpTlsDetection.begin(
         tcp,
-        HttpListener.IDLE_MILLIS,
-        isTls -> {
-          if (!isTls) {
+        tls.allowsPlain() ? HttpListener.IDLE_MILLIS : handshakeTimeout.toMillis(),
+        found -> {
+          boolean isPlain = tls.allowsPlain() && !found.isTls();
+          if (isPlain) {
             slot.markPlain();
           }
-          serve.accept(isTls ? wrap(tcp) : tcp);
+          StreamConnection served = isPlain ? tcp : wrap(tcp);
+          if (found.isProxied()) {
+            proxied.add(served);
+            tcp.setCloseListener(_ -> proxied.remove(served));
+          }
+          serve.accept(served);
         });
+  }
+
+  /** Returns a handler that first adds the header {@code Via} for a proxy that could not add it. */
+  HttpHandler markingProxied(HttpHandler next) {
+    return exchange -> {
+      if (proxied.contains(((HttpServerConnection) exchange.getConnection()).getChannel())) {
+        exchange.getRequestHeaders().add(Headers.VIA, "1.1 proxy");
+      }
+      next.handleRequest(exchange);
+    };
   }
 
   private StreamConnection wrap(StreamConnection tcp) {

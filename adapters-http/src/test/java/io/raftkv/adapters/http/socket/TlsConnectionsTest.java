@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.adapters.http.HttpTestCase;
 import io.raftkv.adapters.http.RawHttp;
 import io.raftkv.adapters.http.ServedStore;
+import io.raftkv.application.admission.ProxyHeader;
 import io.raftkv.application.admission.ServerTls;
 import io.raftkv.testkit.tls.CertificateSpec;
 import io.raftkv.testkit.tls.TestCa;
@@ -18,6 +19,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLContext;
@@ -80,6 +82,38 @@ final class TlsConnectionsTest {
   @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
   void tls12AndTls13AreSupported(String protocol) throws IOException {
     assertEquals(protocol, session(open, AUTHORITY.context(null), protocol).getProtocol());
+  }
+
+  /** The header of HAProxy for a client with IPv4, or a version that does not exist. */
+  private static byte[] proxyHeader(int version) {
+    return HexFormat.of()
+        .parseHex("0d0a0d0a000d0a515549540a" + version + "111000c" + "c0000207c000020112341f90");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 7, 16, 28})
+  void aProxysHeaderMayArriveInPieces(int piece) throws IOException {
+    InetSocketAddress address = open.endpoint.address();
+    try (Socket tcp = new Socket(address.getAddress(), address.getPort())) {
+      tcp.setTcpNoDelay(true);
+      byte[] header = proxyHeader(2);
+      for (int from = 0; from < header.length; from += piece) {
+        tcp.getOutputStream().write(header, from, Math.min(piece, header.length - from));
+      }
+      Socket secured =
+          AUTHORITY.context(null).getSocketFactory().createSocket(tcp, "localhost", 1, true);
+      secured.getOutputStream().write("GET /health HTTP/1.0\r\n\r\n".getBytes(US_ASCII));
+      assertTrue(new String(secured.getInputStream().readAllBytes(), US_ASCII).contains(" 200 "));
+    }
+  }
+
+  @Test
+  void anInvalidProxysHeaderEndsTheConnection() throws IOException {
+    InetSocketAddress address = open.endpoint.address();
+    try (Socket tcp = new Socket(address.getAddress(), address.getPort())) {
+      tcp.getOutputStream().write(proxyHeader(3), 0, ProxyHeader.FIXED_BYTES);
+      assertEquals(-1, tcp.getInputStream().read());
+    }
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.raftkv.adapters.storage.cache.NoPointReadCache;
 import io.raftkv.adapters.storage.codec.ChangeLogCodec;
 import io.raftkv.application.admission.Admission;
 import io.raftkv.application.admission.AdmissionControl;
+import io.raftkv.application.admission.LocalOnly;
 import io.raftkv.application.admission.SecurityGate;
 import io.raftkv.application.api.Origin;
 import io.raftkv.application.api.admin.ChangeLog;
@@ -114,6 +115,7 @@ public final class Server implements GroupAdapters {
                 AuthObserver.NONE,
                 RateLimiter.NONE,
                 SecurityGate.OPEN,
+                LocalOnly.OFF,
                 NodeObserver.NONE,
                 new ChangeLogCodec());
     first = parts.first();

@@ -3,6 +3,7 @@ package io.raftkv.simulation.cluster;
 import dagger.BindsInstance;
 import dagger.Component;
 import io.raftkv.application.admission.AdmissionControl;
+import io.raftkv.application.admission.LocalOnly;
 import io.raftkv.application.admission.SecurityGate;
 import io.raftkv.application.api.admin.ChangeLog;
 import io.raftkv.application.api.admin.Cluster;
@@ -79,6 +80,7 @@ interface ServerComponent {
         @BindsInstance AuthObserver authObserver,
         @BindsInstance RateLimiter limiter,
         @BindsInstance SecurityGate gate,
+        @BindsInstance LocalOnly localOnly,
         @BindsInstance NodeObserver observer,
         @BindsInstance ChangeCodec codec);
   }

@@ -41,7 +41,7 @@ final class RollingRestartIT {
   @BeforeAll
   static void form() throws IOException {
     Programs.require("haproxy", "haproxy");
-    cluster = CLUSTERS.form(3);
+    cluster = CLUSTERS.form(3, "--auth.enabled=false");
     proxy = HaProxy.start("haproxy.cfg", cluster.nodes());
     proxy.awaitAllUp();
   }

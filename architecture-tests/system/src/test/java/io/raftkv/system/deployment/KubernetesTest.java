@@ -22,6 +22,7 @@ import io.fabric8.openshift.api.model.monitoring.v1.Endpoint;
 import io.fabric8.openshift.api.model.monitoring.v1.ServiceMonitor;
 import io.raftkv.bootstrap.config.BackupSettings;
 import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.SecuritySettings;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.TransitionSettings;
 import java.io.IOException;
@@ -144,7 +145,7 @@ final class KubernetesTest {
     Configuration node = settings(pod(full, "db-raftkv"), "db-raftkv-4");
     assertEquals(
         3, node.value(Settings.INITIAL_CLUSTER).size(), "the cluster began with three nodes");
-    assertTrue(node.value(Settings.AUTH_ENABLED));
+    assertTrue(SecuritySettings.hasAuth(node));
     assertTrue(node.value(Settings.TLS_ENABLED) && node.value(Settings.TLS_CLIENTS));
     assertFalse(node.value(Settings.CLUSTER_TOKEN).isEmpty());
     assertEquals(5, node.value(Settings.WRITE_TIMEOUT).toSeconds());

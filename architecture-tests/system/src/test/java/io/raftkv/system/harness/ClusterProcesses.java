@@ -13,6 +13,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,7 +63,13 @@ public final class ClusterProcesses implements AutoCloseable {
     http = tls == null ? NodeClient.connections() : NodeClient.connections(tls.client());
     this.network = network;
     this.folder = Files.createDirectories(folder);
-    this.flags = List.of(flags);
+    // The tests call a node in a namespace from outside, like another machine.
+    boolean mustOpen =
+        network instanceof NetworkNamespaces
+            && Stream.of(flags).noneMatch(flag -> flag.startsWith("--auth"));
+    this.flags =
+        Stream.concat(Stream.of(flags), mustOpen ? Stream.of("--auth.enabled=false") : Stream.of())
+            .toList();
   }
 
   /** Sets whether the nodes that are added from now on run in the JVM of the tests. */

@@ -77,12 +77,13 @@ final class ClusterRecipesIT {
     Programs.require("haproxy", "haproxy");
     Programs.require("jq", "jq");
     try (RecipeShell page = site.open("runbook.md")) {
-      site.form(page, BY_HAND);
+      String flags = BY_HAND + " --auth.enabled=false"; // for the proxy
+      site.form(page, flags);
       page.prepare("for i in {1..9}; do " + put("b$i", "value $i") + "done");
       page.run("cluster status", "(?s)n1 +leader.*\"status\":\"ready\".*\"n3\".*\"revision\":9");
       site.stop("n3");
       page.split("n3.diverged");
-      site.serve(page, page.take("kvstore").strip() + BY_HAND);
+      site.serve(page, page.take("kvstore").strip() + flags);
       assertValue(page, 3, "b1", "value 1");
     }
     try (RecipeShell page = site.open("deployment.md").only("haproxy")) {

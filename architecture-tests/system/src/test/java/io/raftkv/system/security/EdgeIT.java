@@ -39,6 +39,7 @@ final class EdgeIT {
     try (ServerProcess server =
             ServerProcess.start(
                 folder.resolve("data"),
+                "--auth.enabled=false",
                 "--server.trusted-proxies=127.0.0.0/8",
                 "--server.cors-origins=https://ui.example",
                 "--performance.enable-rate-limit",

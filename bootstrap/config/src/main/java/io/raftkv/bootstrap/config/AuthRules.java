@@ -20,7 +20,7 @@ final class AuthRules {
    * @throws ConfigException if they break a rule
    */
   static void check(Configuration configuration) throws ConfigException {
-    if (!configuration.value(Settings.AUTH_ENABLED)) {
+    if (!SecuritySettings.hasAuth(configuration)) {
       return;
     }
     if (configuration.value(Settings.JWT_SECRET).isEmpty()) {

@@ -19,8 +19,27 @@ public final class Configuration {
 
   private final Map<String, Assigned> values;
 
+  private final boolean isOfEtcd;
+
   Configuration(Map<String, Assigned> values) {
+    this(values, false);
+  }
+
+  private Configuration(Map<String, Assigned> values, boolean isOfEtcd) {
     this.values = Map.copyOf(values);
+    this.isOfEtcd = isOfEtcd;
+  }
+
+  /** Returns these settings as those of {@code bin/etcd}. */
+  public Configuration ofEtcd() {
+    return new Configuration(values, true);
+  }
+
+  /**
+   * Returns whether these are the settings of {@code bin/etcd}, whose ports follow etcd's rules.
+   */
+  public boolean isOfEtcd() {
+    return isOfEtcd;
   }
 
   /**
@@ -49,7 +68,7 @@ public final class Configuration {
     } catch (SettingType.BadValueException e) {
       throw new IllegalArgumentException(setting.name() + " must be " + e.getMessage(), e);
     }
-    return new Configuration(changed);
+    return new Configuration(changed, isOfEtcd);
   }
 
   String origin(Setting<?> setting) {

@@ -110,7 +110,7 @@ final class Flags {
                     + (setting.defaultText().isEmpty()
                         ? ""
                         : ". Default: " + setting.defaultText()));
-    if (setting.type().equals(SettingType.BOOL)) {
+    if (setting.type().name().equals(SettingType.BOOL.name())) {
       option.arity("0..1").fallbackValue("true");
     }
     return option.build();

@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.config;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
@@ -16,6 +17,45 @@ public final class SecuritySettings {
           TlsSettings.PEER_HOSTS);
 
   private SecuritySettings() {}
+
+  /** Returns whether {@code auth.enabled} is true. */
+  public static boolean hasAuth(Configuration configuration) {
+    return configuration.value(Settings.AUTH_ENABLED).orElse(false);
+  }
+
+  /** Returns whether {@code auth.enabled} is neither true nor false. */
+  public static boolean leavesAuthOut(Configuration configuration) {
+    return configuration.value(Settings.AUTH_ENABLED).isEmpty();
+  }
+
+  /** Returns whether each client that uses TLS must show a trusted certificate. */
+  public static boolean requiresCertificates(Configuration configuration) {
+    return configuration.value(Settings.TLS_ENABLED) && configuration.value(Settings.TLS_CLIENTS);
+  }
+
+  /**
+   * Returns the addresses for clients that other machines can reach, and on which the node refuses
+   * those machines as long as it has no access control.
+   */
+  public static List<HostPort> protectedAddresses(Configuration configuration) {
+    if (!leavesAuthOut(configuration)) {
+      return List.of();
+    }
+    boolean hasCertificates = requiresCertificates(configuration);
+    List<HostPort> addresses = new ArrayList<>();
+    if (configuration.value(Settings.ENABLE_HTTP) && !hasCertificates) {
+      addresses.add(configuration.value(Settings.HTTP_ADDR));
+    }
+    if (configuration.value(Settings.ENABLE_GRPC) && !hasCertificates) {
+      addresses.add(configuration.value(Settings.GRPC_ADDR));
+    }
+    for (ListenUrl url : EtcdSettings.clientUrls(configuration)) {
+      if (!configuration.isOfEtcd() && !url.isUnix() && !(hasCertificates && url.hasTls())) {
+        addresses.add(url.address());
+      }
+    }
+    return addresses.stream().filter(address -> !address.isLoopback()).toList();
+  }
 
   /** Returns the names of the settings that protect the node. Optional TLS does not. */
   public static List<String> inForce(Configuration configuration) {
@@ -48,15 +88,21 @@ public final class SecuritySettings {
   /** Returns advice for each of these settings that is left out, instead of being switched off. */
   public static List<String> missing(Configuration configuration, Collection<String> names) {
     return Stream.concat(applicable(configuration), ofFiles(configuration))
-        .filter(setting -> names.contains(setting.name()) && !configuration.isSet(setting))
+        .filter(setting -> names.contains(setting.name()) && isLeftOut(configuration, setting))
         .map(
             setting ->
                 "%s (%s=%s switches it off)"
                     .formatted(
                         setting.name(),
                         EnvironmentSource.variable(setting.name()),
-                        setting.defaultText()))
+                        setting.equals(Settings.AUTH_ENABLED) ? "false" : setting.defaultText()))
         .toList();
+  }
+
+  private static boolean isLeftOut(Configuration configuration, Setting<?> setting) {
+    return setting.equals(Settings.AUTH_ENABLED)
+        ? leavesAuthOut(configuration)
+        : !configuration.isSet(setting);
   }
 
   /** Returns the settings without which this node would write the keys to a disk in the clear. */

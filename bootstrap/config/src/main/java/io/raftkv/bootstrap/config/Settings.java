@@ -294,8 +294,13 @@ public final class Settings {
           "the longest random election timeout; a follower may need two timeouts to notice a silent"
               + " leader; more than raft.heartbeat_timeout");
 
-  public static final Setting<Boolean> AUTH_ENABLED =
-      TABLE.shared("auth.enabled", SettingType.BOOL, "false", "require credentials from clients");
+  public static final Setting<Optional<Boolean>> AUTH_ENABLED =
+      TABLE.shared(
+          "auth.enabled",
+          SettingType.BOOL.orAuto(),
+          "auto",
+          "true requires credentials from clients; false serves everybody without any; auto serves"
+              + " only this machine without any");
 
   public static final Setting<List<String>> JWT_SECRET =
       TABLE.secret(

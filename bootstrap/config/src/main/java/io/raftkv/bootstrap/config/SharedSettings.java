@@ -46,6 +46,9 @@ public final class SharedSettings {
 
   /** Returns whether a setting only spells out what its default {@code auto} means. */
   private static boolean isImplied(Setting<?> setting, Configuration configuration) {
+    if (setting.equals(Settings.AUTH_ENABLED)) {
+      return SecuritySettings.leavesAuthOut(configuration);
+    }
     return setting.equals(TlsSettings.PEER_ENABLED)
         && TlsSettings.securesPeers(configuration) == configuration.value(Settings.TLS_ENABLED);
   }

@@ -23,7 +23,7 @@ public final class TransitionSettings {
 
   /** Returns whether the node has access control, and also serves requests without credentials. */
   public static boolean allowsAnonymous(Configuration configuration) {
-    return configuration.value(Settings.AUTH_ENABLED) && configuration.value(ALLOW_ANONYMOUS);
+    return SecuritySettings.hasAuth(configuration) && configuration.value(ALLOW_ANONYMOUS);
   }
 
   /** Returns whether the node has TLS, and also allows plain connections. */

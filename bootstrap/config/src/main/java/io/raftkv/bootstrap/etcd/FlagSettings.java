@@ -27,7 +27,7 @@ final class FlagSettings {
   }
 
   Configuration merge(Map<String, String> environment) throws ConfigException {
-    return ConfigSource.merge(implied, environment, given);
+    return ConfigSource.merge(implied, environment, given).ofEtcd();
   }
 
   void imply(Setting<Boolean> setting, boolean value) {

@@ -47,7 +47,7 @@ final class AuthSettingsTest {
   @Test
   void authenticationIsOffByDefault() {
     Configuration configuration = run(Map.of());
-    assertFalse(configuration.value(Settings.AUTH_ENABLED));
+    assertFalse(SecuritySettings.hasAuth(configuration));
     assertEquals(List.of(), configuration.value(Settings.JWT_SECRET));
     assertEquals(Duration.ofHours(1), configuration.value(Settings.TOKEN_EXPIRY));
     assertEquals("", configuration.value(Settings.ADMIN_KEY));
@@ -71,7 +71,7 @@ final class AuthSettingsTest {
               metrics_auth: true
             """);
     Configuration configuration = run(Map.of("JWT", SECRET), "--config", config);
-    assertTrue(configuration.value(Settings.AUTH_ENABLED));
+    assertTrue(SecuritySettings.hasAuth(configuration));
     assertEquals(List.of(SECRET), configuration.value(Settings.JWT_SECRET));
     assertEquals(Duration.ofMinutes(15), configuration.value(Settings.TOKEN_EXPIRY));
     assertEquals("sixteen characters", configuration.value(Settings.ADMIN_KEY));
@@ -105,14 +105,14 @@ final class AuthSettingsTest {
             "RAFTKV_AUTH__ADMIN_KEY", "of sixteen characters",
             "RAFTKV_AUTH__ADMIN_PASSWORD", "a password");
     Configuration configuration = run(environment);
-    assertTrue(configuration.value(Settings.AUTH_ENABLED));
+    assertTrue(SecuritySettings.hasAuth(configuration));
     assertEquals(List.of(SECRET, OTHER), configuration.value(Settings.JWT_SECRET));
     assertEquals(Duration.ofSeconds(90), configuration.value(Settings.TOKEN_EXPIRY));
     assertEquals("of sixteen characters", configuration.value(Settings.ADMIN_KEY));
     assertEquals("a password", configuration.value(Settings.ADMIN_PASSWORD));
     Map<String, String> aliases = Map.of("RAFTKV_AUTH", "true", "RAFTKV_AUTH_JWT_SECRET", SECRET);
     assertEquals(List.of(SECRET), run(aliases).value(Settings.JWT_SECRET));
-    assertTrue(run(aliases).value(Settings.AUTH_ENABLED));
+    assertTrue(SecuritySettings.hasAuth(run(aliases)));
   }
 
   @Test
@@ -124,11 +124,11 @@ final class AuthSettingsTest {
             new String[] {"--auth.enabled", "--auth.jwt-secret=" + SECRET},
             new String[] {"--auth.enabled=true", "--auth.jwt_secret", SECRET})) {
       Configuration configuration = run(Map.of("RAFTKV_AUTH__JWT_SECRET", OTHER), flags);
-      assertTrue(configuration.value(Settings.AUTH_ENABLED));
+      assertTrue(SecuritySettings.hasAuth(configuration));
       assertEquals(List.of(SECRET), configuration.value(Settings.JWT_SECRET));
     }
     Configuration off = run(Map.of("RAFTKV_AUTH__ENABLED", "true"), "--auth=false");
-    assertFalse(off.value(Settings.AUTH_ENABLED));
+    assertFalse(SecuritySettings.hasAuth(off));
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.raftkv.bootstrap.config.EtcdSettings;
 import io.raftkv.bootstrap.config.HostPort;
 import io.raftkv.bootstrap.config.ListenUrl;
 import io.raftkv.bootstrap.config.PeerLinks;
+import io.raftkv.bootstrap.config.SecuritySettings;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.TlsSettings;
 import io.raftkv.bootstrap.config.TransitionSettings;
@@ -12,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** The check for settings that are insecure or unwise, although the server starts with them. */
 final class SettingsCheck implements Check {
@@ -60,9 +62,18 @@ final class SettingsCheck implements Check {
         EtcdSettings.clientUrls(settings).stream().filter(url -> isOpen(url.address())).toList();
     etcd.forEach(url -> open.add(url.address().toString()));
     boolean tls = settings.value(Settings.TLS_ENABLED) && etcd.stream().allMatch(ListenUrl::hasTls);
-    if (!open.isEmpty()) {
-      if (!settings.value(Settings.AUTH_ENABLED)
-          && !(tls && settings.value(Settings.TLS_CLIENTS))) {
+    List<HostPort> closed = SecuritySettings.protectedAddresses(settings);
+    if (!closed.isEmpty()) {
+      warn(
+          Settings.AUTH_ENABLED.name(),
+          "it is left out, so "
+              + closed.stream().map(HostPort::toString).collect(Collectors.joining(" and "))
+              + " refuse other machines and proxies, which 1.3.0 served",
+          "before you upgrade, set auth.enabled and auth.jwt_secret, or auth.enabled: false to stay"
+              + " open; nothing is needed if all clients run on this machine, or after etcdctl auth"
+              + " enable");
+    } else if (!open.isEmpty()) {
+      if (!SecuritySettings.hasAuth(settings) && !(tls && settings.value(Settings.TLS_CLIENTS))) {
         warn(
             Settings.AUTH_ENABLED.name(),
             "whoever reaches "
@@ -78,7 +89,7 @@ final class SettingsCheck implements Check {
                 + " behind a proxy with TLS");
       }
     }
-    if (settings.value(Settings.AUTH_ENABLED)
+    if (SecuritySettings.hasAuth(settings)
         && settings.value(Settings.JWT_SECRET).stream()
             .anyMatch(secret -> secret.getBytes(StandardCharsets.UTF_8).length < SECRET_BYTES)) {
       warn(

@@ -53,6 +53,17 @@ final class SettingsCheckTest {
   }
 
   @Test
+  void aServerThatLeavesAccessControlOutIsToldBothWaysOn() {
+    Finding finding = new SettingsCheck(Checked.configuration(LOCAL_GRPC)).check().getFirst();
+    assertTrue(finding.text().contains(":8080 refuse other machines"), finding.text());
+    assertTrue(finding.advice().contains("auth.jwt_secret, or auth.enabled: false"));
+    assertEquals("OK settings", check("--tls", "--tls.enable-mtls"));
+    assertEquals(
+        "WARN auth.enabled",
+        check("--tls", "--tls.enable-mtls", "--etcd.listen-urls=http://0.0.0.0:1"));
+  }
+
+  @Test
   void anUnfinishedSwitchIsAWarning() {
     assertEquals("WARN tls.allow_plain", check(LOCAL, "--tls", "--tls.allow-plain"));
     assertEquals(
@@ -105,7 +116,7 @@ final class SettingsCheckTest {
 
   @ParameterizedTest
   @CsvSource({
-    "--etcd.addr=, :1, 127.0.0.1:1, any etcd.addr",
+    "--auth=false --etcd.addr=, :1, 127.0.0.1:1, any etcd.addr",
     "--auth --etcd.addr=, :1, 127.0.0.1:1, listen only on 127.0.0.1",
     "--auth --tls --etcd.listen-urls=, http://0.0.0.0:1, https://0.0.0.0:1, https in any",
     "--raft.enabled --raft.raft-addr=a:1 --tls --tls.peer-enabled=, false, auto, tls.peer_enabled"

@@ -104,7 +104,7 @@ public final class EtcdEndpoint {
         new GrpcHealth(
             useCases,
             new EtcdAuthInterceptor(
-                useCases.admissionControl(),
+                options.behavior().admissionControl(useCases),
                 leader,
                 useCases.node(),
                 options.behavior().certificateLogins()));
@@ -221,9 +221,8 @@ public final class EtcdEndpoint {
       ProtocolSwitch secured =
           new ProtocolSwitch(new ReloadingSslContext(tls, "http/1.1", "h2"), http1, ready);
       negotiator =
-          tls.allowsPlain() || port.allowsPlain()
-              ? new GrpcTlsDetection(secured, negotiator)
-              : secured;
+          new GrpcTlsDetection(
+              secured, tls.allowsPlain() || port.allowsPlain() ? negotiator : null);
     }
     builder
         // The switch has a timeout of its own: gRPC's would end connections without HTTP/2.

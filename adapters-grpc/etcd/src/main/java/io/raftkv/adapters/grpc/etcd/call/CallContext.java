@@ -5,6 +5,7 @@ import io.grpc.Status;
 import io.raftkv.adapters.grpc.server.CallOrigin;
 import io.raftkv.application.admission.Admission;
 import io.raftkv.application.admission.AdmissionControl;
+import io.raftkv.application.admission.LocalOnly;
 import io.raftkv.application.api.auth.Credentials;
 import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.port.Scheduler;
@@ -147,7 +148,7 @@ public final class CallContext {
     return switch (why.kind()) {
       case UNAUTHENTICATED ->
           credentials.equals(Credentials.NONE) ? EtcdErrors.NO_USER : EtcdErrors.INVALID_TOKEN;
-      case FORBIDDEN -> EtcdErrors.DENIED;
+      case FORBIDDEN -> why.code().equals(LocalOnly.CODE) ? EtcdErrors.of(why) : EtcdErrors.DENIED;
       case TOO_MANY -> EtcdErrors.TOO_MANY_REQUESTS;
       default -> EtcdErrors.of(why);
     };

@@ -134,7 +134,7 @@ public final class EtcdAuthInterceptor implements ServerInterceptor {
               : admissionControl.count(origin);
       return excess == null
           ? start(callContext, call, headers, next)
-          : refuse(call, EtcdErrors.TOO_MANY_REQUESTS);
+          : refuse(call, callContext.statusOf(excess));
     }
     return method.getType().clientSendsOneMessage()
         ? CallAdmission.whenDecided(

@@ -30,7 +30,11 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.handler.timeout.IdleStateEvent;
 import io.grpc.netty.shaded.io.netty.handler.timeout.IdleStateHandler;
 import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
+import io.raftkv.adapters.grpc.etcd.call.EtcdErrors;
 import io.raftkv.adapters.grpc.etcd.call.EtcdException;
+import io.raftkv.adapters.grpc.server.CallOrigin;
+import io.raftkv.adapters.grpc.server.GrpcTlsDetection;
+import io.raftkv.application.problem.Problem;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -38,6 +42,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,15 +67,16 @@ public final class JsonConnection extends ChannelDuplexHandler {
               "the server does not allow this host name; use TLS, or a name of its host whitelist"));
 
   private static final List<String> HEADERS =
-      List.of(
-          "authorization",
-          "token",
-          "x-api-key",
-          "hasleader",
-          "x-request-id",
-          "traceparent",
-          "x-forwarded-for",
-          "forwarded");
+      Stream.concat(
+              Stream.of(
+                  "authorization",
+                  "token",
+                  "x-api-key",
+                  "hasleader",
+                  "x-request-id",
+                  "traceparent"),
+              CallOrigin.PROXY_HEADERS.stream())
+          .toList();
 
   private final JsonServer server;
   private final JsonRequests requests;
@@ -154,9 +160,7 @@ public final class JsonConnection extends ChannelDuplexHandler {
           EtcdJson.error(
               Status.PERMISSION_DENIED.withDescription("browsers may not call this API")));
     } else if (method == null) {
-      JsonServer.Page page =
-          request.method().equals(HttpMethod.GET) ? server.page(path, query(request)) : null;
-      respond(context, keepsAlive, page == null ? JsonServer.NOT_FOUND : page);
+      respond(context, keepsAlive, page(context, request, path));
     } else if (!request.method().equals(HttpMethod.POST)) {
       respond(
           context,
@@ -164,9 +168,22 @@ public final class JsonConnection extends ChannelDuplexHandler {
           405,
           EtcdJson.error(Status.UNIMPLEMENTED.withDescription("Method Not Allowed")));
     } else {
-      current = new Exchange<>(context, method, keepsAlive);
+      current = new Exchange<>(context, attributes(context, request), method, keepsAlive);
       current.start(request);
     }
+  }
+
+  private JsonServer.Page page(
+      ChannelHandlerContext context, FullHttpRequest request, String path) {
+    Problem refusal =
+        server.refusalOf(
+            path, CallOrigin.arrivalOf(attributes(context, request), headers(request)));
+    if (refusal != null) {
+      return new JsonServer.Page(403, JsonServer.JSON, EtcdJson.error(EtcdErrors.of(refusal)));
+    }
+    JsonServer.Page page =
+        request.method().equals(HttpMethod.GET) ? server.page(path, query(request)) : null;
+    return page == null ? JsonServer.NOT_FOUND : page;
   }
 
   /** Returns the decoded path; null if it has a broken escape. */
@@ -272,12 +289,16 @@ public final class JsonConnection extends ChannelDuplexHandler {
     }
   }
 
-  /** Returns the addresses and the TLS session of a connection, as gRPC has them. */
-  static Attributes attributes(ChannelHandlerContext context) {
+  /** Returns the addresses and the TLS session of a connection, and the request's host. */
+  static Attributes attributes(ChannelHandlerContext context, FullHttpRequest request) {
     Attributes.Builder attributes =
-        Attributes.newBuilder()
+        GrpcTlsDetection.attributesOf(context.channel()).toBuilder()
             .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, context.channel().remoteAddress())
             .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, context.channel().localAddress());
+    String host = request.headers().get(HttpHeaderNames.HOST);
+    if (host != null) {
+      attributes.set(CallOrigin.HOST, host);
+    }
     SslHandler tls = context.pipeline().get(SslHandler.class);
     if (tls != null) {
       attributes.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, tls.engine().getSession());
@@ -307,12 +328,16 @@ public final class JsonConnection extends ChannelDuplexHandler {
     private boolean hasEnded;
     private boolean begun;
 
-    Exchange(ChannelHandlerContext context, MethodDescriptor<Q, R> method, boolean keepsAlive) {
+    Exchange(
+        ChannelHandlerContext context,
+        Attributes attributes,
+        MethodDescriptor<Q, R> method,
+        boolean keepsAlive) {
       this.context = context;
       this.method = method;
       this.keepsAlive = keepsAlive;
       this.only = new JsonBody(context.alloc());
-      this.call = new JsonCall<>(method, context.executor(), attributes(context), "", this);
+      this.call = new JsonCall<>(method, context.executor(), attributes, "", this);
     }
 
     void start(FullHttpRequest request) {

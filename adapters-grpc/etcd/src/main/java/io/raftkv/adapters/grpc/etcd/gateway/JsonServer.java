@@ -9,8 +9,10 @@ import io.raftkv.adapters.grpc.etcd.health.HealthChecks;
 import io.raftkv.adapters.grpc.etcd.health.HealthChecks.Check;
 import io.raftkv.adapters.grpc.etcd.options.EtcdOptions;
 import io.raftkv.application.admission.UseCases;
+import io.raftkv.application.api.Arrival;
 import io.raftkv.application.api.admin.Standby;
 import io.raftkv.application.budget.ByteBudget;
+import io.raftkv.application.problem.Problem;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +32,7 @@ public final class JsonServer {
 
   static final String JSON = "application/json";
   private static final String TEXT = "text/plain; version=0.0.4; charset=utf-8";
+  private static final String HEALTH = "/health";
   private static final String LIVE = "/livez";
   private static final String READY = "/readyz";
   private static final String ALL = "*";
@@ -103,6 +106,17 @@ public final class JsonServer {
         || lists(hosts, AROUND_HOST.matcher(header).replaceAll(""));
   }
 
+  /**
+   * Returns why the node refuses to show a page to this caller; null if it does not. Probes are for
+   * everybody, and so is a port that its owner has opened for monitoring alone.
+   */
+  @Nullable Problem refusalOf(String path, Arrival arrival) {
+    boolean isProbe = path.equals(HEALTH) || path.startsWith(LIVE) || path.startsWith(READY);
+    return isProbe || !hasApi()
+        ? null
+        : options.behavior().admissionControl(useCases).refusalOf(arrival);
+  }
+
   private static boolean lists(List<String> allowed, String name) {
     return allowed.contains(ALL) || allowed.stream().anyMatch(name::equalsIgnoreCase);
   }
@@ -138,7 +152,7 @@ public final class JsonServer {
     }
     return switch (path) {
       case "/version" -> hasApi() ? new Page(200, JSON, VERSION) : null;
-      case "/health" -> health(query);
+      case HEALTH -> health(query);
       case "/metrics" ->
           options.hasMetrics()
               ? new Page(200, TEXT, EtcdMetrics.of(useCases) + metrics.get())

@@ -1,5 +1,6 @@
 package io.raftkv.adapters.grpc.etcd.gateway;
 
+import io.grpc.Attributes;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -55,10 +56,13 @@ final class JsonWebSocket extends ChannelInboundHandlerAdapter implements JsonCa
   private boolean hasEnded;
 
   private JsonWebSocket(
-      ChannelHandlerContext context, MethodDescriptor<?, ?> method, ByteBudget budget) {
+      ChannelHandlerContext context,
+      Attributes attributes,
+      MethodDescriptor<?, ?> method,
+      ByteBudget budget) {
     channel = context.channel();
     share = budget.newShare();
-    call = new JsonCall<>(method, context.executor(), JsonConnection.attributes(context), "", this);
+    call = new JsonCall<>(method, context.executor(), attributes, "", this);
   }
 
   /** Returns whether the request asks for a WebSocket, and may have one. */
@@ -104,7 +108,9 @@ final class JsonWebSocket extends ChannelInboundHandlerAdapter implements JsonCa
     if (protocols.startsWith(BEARER + ",")) {
       headers.put(CallAdmission.AUTHORIZATION, protocols.substring(BEARER.length() + 1).strip());
     }
-    JsonWebSocket socket = new JsonWebSocket(context, method, server.requestMemory());
+    JsonWebSocket socket =
+        new JsonWebSocket(
+            context, JsonConnection.attributes(context, request), method, server.requestMemory());
     context
         .pipeline()
         .addLast(new WebSocketFrameAggregator(MESSAGE_BYTES_MAX), socket)

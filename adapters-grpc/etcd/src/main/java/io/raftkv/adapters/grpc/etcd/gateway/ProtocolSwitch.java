@@ -14,6 +14,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import io.raftkv.adapters.grpc.server.FirstBytesDecoder;
+import io.raftkv.adapters.grpc.server.GrpcTlsDetection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -126,7 +127,7 @@ public final class ProtocolSwitch implements InternalProtocolNegotiator.Protocol
           InternalProtocolNegotiators.waitUntilActiveHandler(
               InternalProtocolNegotiators.grpcNegotiationHandler(grpc),
               grpc.getNegotiationLogger());
-      Attributes.Builder attributes = Attributes.newBuilder();
+      Attributes.Builder attributes = GrpcTlsDetection.attributesOf(context.channel()).toBuilder();
       SslHandler secured = context.pipeline().get(SslHandler.class);
       if (secured != null) {
         attributes.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, secured.engine().getSession());

@@ -1,6 +1,8 @@
 package io.raftkv.adapters.grpc.etcd.options;
 
+import io.raftkv.application.admission.AdmissionControl;
 import io.raftkv.application.admission.ServerTls;
+import io.raftkv.application.admission.UseCases;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +39,8 @@ public record EtcdOptions(
    * @param progressInterval the time without events after which a watch that asks for it gets a
    *     notification
    * @param certificateLogins whether the name in a client's certificate logs that user in
+   * @param servesAllMachines whether other machines are served even without access control, as etcd
+   *     serves them
    */
   public record Behavior(
       int maxTxnOperations,
@@ -44,7 +48,15 @@ public record EtcdOptions(
       boolean isReconfigStrict,
       Duration progressInterval,
       boolean certificateLogins,
-      boolean renewsTokens) {}
+      boolean renewsTokens,
+      boolean servesAllMachines) {
+    /** Returns the node's admission control as it applies to these ports. */
+    public AdmissionControl admissionControl(UseCases useCases) {
+      return servesAllMachines
+          ? useCases.admissionControl().forAllMachines()
+          : useCases.admissionControl();
+    }
+  }
 
   /**
    * The limits of a gRPC connection.
