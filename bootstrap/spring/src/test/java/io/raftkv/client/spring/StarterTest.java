@@ -150,6 +150,28 @@ final class StarterTest {
   }
 
   @Test
+  void anImportFromOtherEndpointsThanThoseOfTheProfileStopsTheStart() throws IOException {
+    put("app/colour", "of development");
+    Path file = directory.resolve("application-prod.properties");
+    Files.writeString(file, "raftkv.endpoints=in-process:prod");
+    String prod = "spring.profiles.active=prod";
+    assertRefused("raftkv.endpoints to in-process:prod", prod, "spring.config.import=raftkv:app/");
+
+    Files.writeString(
+        file, "spring.config.import=raftkv:app/\nraftkv.endpoints=" + store.endpoint());
+    start(prod, "raftkv.endpoints=in-process:development").close();
+  }
+
+  @Test
+  void anImportMayNameTheEndpointsOfTheClient() throws IOException {
+    put("app/raftkv/endpoints", "in-process:other");
+    try (var context = start("spring.config.import=raftkv:app/")) {
+      assertEquals(
+          List.of("in-process:other"), context.getBean(RaftKvProperties.class).endpoints());
+    }
+  }
+
+  @Test
   void onlyAnOptionalImportMayFindNoKeysOrNoServer() throws IOException {
     String away = "raftkv.endpoints=in-process:none\nraftkv.deadline=1s";
     assertRefused("the prefix app/ of RaftKV at", "spring.config.import=raftkv:app");
