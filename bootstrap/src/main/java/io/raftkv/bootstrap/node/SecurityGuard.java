@@ -52,6 +52,7 @@ public final class SecurityGuard {
   private volatile boolean isUndecided;
   private volatile boolean isClosed;
   private volatile boolean isLocalOnly;
+  private volatile boolean lacksAuth;
 
   @Inject
   SecurityGuard(
@@ -79,11 +80,17 @@ public final class SecurityGuard {
     if (missing.isEmpty()) {
       return null;
     }
-    if (isMember) {
+    boolean lacksCertificates =
+        stored.contains(Settings.TLS_CLIENTS.name())
+            && missing.stream().anyMatch(advice -> advice.startsWith("tls."));
+    if (isMember || lacksCertificates) {
       return "this node lacks security settings of its last run; set them again, or switch them off: "
           + String.join(", ", missing);
     }
-    // Earlier versions switched a setting off in this way, so local clients keep working.
+    // People try the flags one after the other in one folder, so the server still starts.
+    lacksAuth =
+        stored.contains(Settings.AUTH_ENABLED.name())
+            && !configuration.isSet(Settings.AUTH_ENABLED);
     isLocalOnly = true;
     LOG.warn(
         "this server listens only on loopback, because it lacks security settings of an earlier run;"
@@ -101,13 +108,25 @@ public final class SecurityGuard {
 
   /** Returns whether callers need credentials, although {@code auth.enabled} is not set. */
   public boolean requiresCredentials() {
-    if (isUndecided && !isClosed && !isStandby() && hasConfiguredAdmin(state.auth())) {
+    if (!isClosed && hasUsersToProtect()) {
       isClosed = true;
       LOG.warn(
           "auth.enabled is not set, but this store has had access control, so this node requires credentials;"
               + " set auth.enabled and auth.jwt_secret, or auth.enabled=false");
     }
     return isClosed;
+  }
+
+  private boolean hasUsersToProtect() {
+    return lacksAuth
+        ? hasConfiguredAdmin(state.auth()) && !hasDefaultPassword(state.auth())
+        : isUndecided && !isStandby() && hasConfiguredAdmin(state.auth());
+  }
+
+  /** Returns whether everybody on this machine could log in as an admin in the last run. */
+  private static boolean hasDefaultPassword(AuthState auth) {
+    return auth.users().stream()
+        .anyMatch(user -> user.loopbackOnly() && user.role() == Role.ADMIN && !user.disabled());
   }
 
   private boolean isStandby() {

@@ -92,8 +92,22 @@ final class SecurityGuardTest {
   }
 
   private void createAdmin() {
+    createAdmin(false);
+  }
+
+  private void createAdmin(boolean hasDefaultPassword) {
     User admin =
-        new User(new UUID(1, 1), "admin", "hash", Role.ADMIN, Scope.ALL, false, false, 0, 1, 1);
+        new User(
+            new UUID(1, 1),
+            "admin",
+            "hash",
+            Role.ADMIN,
+            Scope.ALL,
+            false,
+            hasDefaultPassword,
+            0,
+            1,
+            1);
     live.write(new Command.ChangeAccess(new AccessChange.CreateFirstAdmin(admin, null)));
   }
 
@@ -285,7 +299,7 @@ final class SecurityGuardTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"--auth, --auth", "--auth, --auth=false", "--tls --tls.enable-mtls, --tls=false"})
+  @CsvSource({"--auth, --auth", "--auth, --auth=false", "--tls, --tls=false"})
   void aStandaloneServerThatLacksASettingListensOnLoopbackUntilItIsGiven(String before, String cure)
       throws IOException {
     String alone = "--raft.enabled=false ";
@@ -294,5 +308,33 @@ final class SecurityGuardTest {
     assertEquals("127.0.0.1:8080", start(alone).narrow(everywhere).toString());
     assertEquals("127.0.0.1:8080", start(alone).narrow(everywhere).toString());
     assertEquals(everywhere, start(alone + cure).narrow(everywhere));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, true", "true, false"})
+  void aStandaloneServerThatLacksAuthStaysClosedUnlessItsAdminHasTheDefaultPassword(
+      boolean hasDefaultPassword, boolean isClosed) throws IOException {
+    String alone = "--raft.enabled=false ";
+    start(alone + "--auth");
+    createAdmin(hasDefaultPassword);
+    assertEquals(isClosed, start(alone).requiresCredentials());
+    assertEquals(isClosed, start(alone).requiresCredentials());
+    assertFalse(start(alone + "--auth=false").requiresCredentials());
+    assertFalse(start(alone).requiresCredentials());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', tls.enabled",
+    "--tls, tls.enable_mtls",
+    "--tls --tls.enable-mtls, tls.crl_file",
+    "--tls=false,"
+  })
+  void aStandaloneServerStopsCheckingCertificatesOnlyOnPurpose(String now, @Nullable String missing)
+      throws IOException {
+    String alone = "--raft.enabled=false ";
+    start(alone + "--tls --tls.enable-mtls --tls.crl-file=a");
+    String reason = guard(alone + now).rejectionReason();
+    assertEquals(missing, reason == null ? null : reason.replaceAll(".*: | \\(.*", ""));
   }
 }
