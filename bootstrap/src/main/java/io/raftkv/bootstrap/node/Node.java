@@ -183,6 +183,8 @@ public final class Node implements LocalServer {
           if (isAlone) {
             StartRules.markLog(directory);
           }
+          PrivateFolders.closeIn(configuration.value(Settings.DATA_DIR));
+          PrivateFolders.closeIn(configuration.raftFolder());
           security.save();
           tasks.prepare();
           serve(ready, began);

@@ -1,5 +1,7 @@
 package org.apache.ratis.util;
 
+import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.FileSystems;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -80,13 +82,22 @@ public final class SyncedFiles {
     while (present != null && !Files.exists(present)) {
       present = present.getParent();
     }
-    Path result = Files.createDirectories(folder, attributes);
+    Path result = Files.createDirectories(folder, attributes.length > 0 ? attributes : ownerOnly());
     for (Path made = folder.toAbsolutePath();
         made != null && !made.equals(present);
         made = made.getParent()) {
       syncFolderOf(made);
     }
     return result;
+  }
+
+  /** The folder above may be open to all users, and the log has all keys and values. */
+  private static FileAttribute<?>[] ownerOnly() {
+    return FileSystems.getDefault().supportedFileAttributeViews().contains("posix")
+        ? new FileAttribute<?>[] {
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"))
+        }
+        : new FileAttribute<?>[0];
   }
 
   static Path move(Path from, Path to, CopyOption... options) throws IOException {

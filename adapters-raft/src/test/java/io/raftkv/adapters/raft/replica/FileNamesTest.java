@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -51,6 +52,14 @@ final class FileNamesTest {
   void end() {
     CodeInjectionForTesting.remove(SyncedFiles.SYNCED);
     CodeInjectionForTesting.remove(SyncedFiles.OPENED);
+  }
+
+  /** A member that joins gets its log long after its start, in a folder that may be open. */
+  @Test
+  void newFolderIsClosedToOtherUsers() throws IOException {
+    Path log = folder.resolve("group");
+    FileUtils.createDirectories(log);
+    assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(log)));
   }
 
   /** Ratis replaces the file with its term and its vote in this way. */
