@@ -1,10 +1,16 @@
 package io.raftkv.application.admission;
 
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +32,7 @@ public final class ConnectionLimit {
   // All guarded by this. The oldest come first.
   private final Set<Slot> silent = new LinkedHashSet<>();
   private final Set<Slot> spares = new LinkedHashSet<>();
+  private final Map<Slot, Supplier<@Nullable SSLSession>> sessions = new HashMap<>();
   private int regularOpen;
   private long crowded;
   private int plainOpen;
@@ -85,6 +92,15 @@ public final class ConnectionLimit {
       }
     }
 
+    /** Notes where any thread finds the connection's TLS session, which is null without TLS. */
+    public void setSession(Supplier<@Nullable SSLSession> session) {
+      synchronized (ConnectionLimit.this) {
+        if (!left) {
+          sessions.put(this, session);
+        }
+      }
+    }
+
     /** Notes that the connection is closed. Idempotent. */
     public void leave() {
       synchronized (ConnectionLimit.this) {
@@ -92,6 +108,7 @@ public final class ConnectionLimit {
           return;
         }
         left = true;
+        sessions.remove(this);
         if (isPlain) {
           plainOpen--;
         }
@@ -149,6 +166,20 @@ public final class ConnectionLimit {
     }
     Slot first = byAge.next();
     return nanoTime.getAsLong() - first.sinceNanos >= leastNanos ? first : null;
+  }
+
+  /** Closes the connections with such a TLS session, and returns their number. */
+  public int closeIf(Predicate<SSLSession> isRefused) {
+    Map<Slot, Supplier<@Nullable SSLSession>> open;
+    synchronized (this) {
+      open = new HashMap<>(sessions);
+    }
+    open.values().removeIf(source -> Optional.ofNullable(source.get()).filter(isRefused).isEmpty());
+    for (Slot slot : open.keySet()) {
+      slot.leave();
+      slot.close.run();
+    }
+    return open.size();
   }
 
   /** Returns how many connections are served at once. */

@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.limits;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.application.admission.ConnectionLimit;
 import io.raftkv.bootstrap.metrics.Series;
+import io.raftkv.bootstrap.tls.Revocations;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -111,6 +112,20 @@ public final class ConnectionMonitor {
       } else if (one.full && now - one.crowdedNanos > OVER.toNanos()) {
         one.full = false;
         LOG.info("the {} port has free connections again", one.name);
+      }
+    }
+  }
+
+  /** Closes the connections of clients whose certificates were revoked after the handshake. */
+  public void closeRevoked(Revocations revocations) {
+    if (revocations.isEmpty()) {
+      return;
+    }
+    for (Listener one : listeners) {
+      int closed = one.limit.closeIf(revocations::revokes);
+      if (closed > 0) {
+        LOG.info(
+            "connections to the {} port closed for a revoked certificate: {}", one.name, closed);
       }
     }
   }

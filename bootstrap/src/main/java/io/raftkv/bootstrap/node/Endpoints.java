@@ -19,6 +19,7 @@ import io.raftkv.bootstrap.metrics.EtcdMeters;
 import io.raftkv.bootstrap.metrics.GrpcMeters;
 import io.raftkv.bootstrap.metrics.HttpMeters;
 import io.raftkv.bootstrap.startup.StartupErrors;
+import io.raftkv.bootstrap.tls.Revocations;
 import io.raftkv.protocol.local.LocalTransport;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -191,6 +192,11 @@ final class Endpoints {
     if (etcd != null) {
       etcd.tick();
     }
+  }
+
+  /** Closes the connections of clients whose certificates are revoked. */
+  void closeRevoked(Revocations revocations) {
+    connections.closeRevoked(revocations);
   }
 
   /** Tells clients to use another node. Requests on open connections are still served. */

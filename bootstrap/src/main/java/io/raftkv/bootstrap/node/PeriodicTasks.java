@@ -24,6 +24,7 @@ import io.raftkv.bootstrap.metrics.ValueMeters;
 import io.raftkv.bootstrap.startup.HeapGuard;
 import io.raftkv.bootstrap.time.NodeClock;
 import io.raftkv.bootstrap.tls.NodeCertificates;
+import io.raftkv.bootstrap.tls.NodeTls;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.nio.file.Path;
@@ -128,6 +129,9 @@ final class PeriodicTasks {
   void startMonitors(boolean ownsJvm, HeapGuard guard) {
     clockJump.resume();
     tls.all().forEach(own -> every(FILES, TaskThread.FILES, own::reload));
+    tls.clients()
+        .map(NodeTls::revocations)
+        .ifPresent(lists -> every(FILES, TaskThread.FILES, () -> endpoints.closeRevoked(lists)));
     every(HealthEvaluator.PERIOD, this::checkHealth);
     every(HealthEvaluator.PERIOD, endpoints::tick);
     if (ownsJvm) {

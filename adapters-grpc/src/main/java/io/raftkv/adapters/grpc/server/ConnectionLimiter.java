@@ -3,9 +3,12 @@ package io.raftkv.adapters.grpc.server;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.util.AttributeKey;
 import io.raftkv.application.admission.ConnectionLimit;
 import java.util.Set;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses gRPC connections beyond a limit, because gRPC has no such limit. The limiter comes before
@@ -33,11 +36,17 @@ final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
       return;
     }
     var _ = connection.closeFuture().addListener(_ -> slot.leave());
+    slot.setSession(() -> sessionOf(connection));
     connection.attr(SLOT).set(slot);
     open.add(connection);
     var _ = connection.closeFuture().addListener(_ -> open.remove(connection));
     connection.pipeline().addLast(new FirstBytes(slot), StreamResets.installer());
     context.fireChannelRead(accepted);
+  }
+
+  private static @Nullable SSLSession sessionOf(Channel connection) {
+    SslHandler tls = connection.pipeline().get(SslHandler.class);
+    return tls == null ? null : tls.engine().getSession();
   }
 
   private static void close(Channel connection) {

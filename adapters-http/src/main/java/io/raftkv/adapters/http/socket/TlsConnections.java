@@ -83,7 +83,7 @@ final class TlsConnections {
           if (isPlain) {
             slot.markPlain();
           }
-          StreamConnection served = isPlain ? tcp : wrap(tcp);
+          StreamConnection served = isPlain ? tcp : wrap(tcp, slot);
           if (found.isProxied()) {
             proxied.add(served);
             tcp.setCloseListener(_ -> proxied.remove(served));
@@ -102,7 +102,7 @@ final class TlsConnections {
     };
   }
 
-  private StreamConnection wrap(StreamConnection tcp) {
+  private StreamConnection wrap(StreamConnection tcp, ConnectionLimit.Slot slot) {
     Handshake handshake = new Handshake(tcp);
     ConduitStreamSourceChannel source = tcp.getSourceChannel();
     source.setConduit(new FirstByte(source.getConduit(), handshake, parseErrors));
@@ -112,6 +112,7 @@ final class TlsConnections {
     connection.getHandshakeSetter().set(_ -> handshake.finished());
     tcp.setCloseListener(_ -> handshake.closed());
     handshake.limit(handshakeTimeout);
+    slot.setSession(connection::getSslSession);
     return connection;
   }
 

@@ -29,6 +29,7 @@ import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.cert.X509v2CRLBuilder;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
@@ -173,6 +174,21 @@ public final class TestCa {
       return new JcaX509CertificateConverter()
           .getCertificate(builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(by)));
     } catch (GeneralSecurityException | OperatorCreationException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** Returns a revocation list of this CA with these certificates, as PEM. */
+  @SuppressWarnings("JavaUtilDate") // Bouncy Castle takes no other type
+  public String revocationList(TestIdentity... revoked) {
+    X509v2CRLBuilder list = new X509v2CRLBuilder(name, new Date(0));
+    for (TestIdentity identity : revoked) {
+      list.addCRLEntry(identity.chain().getFirst().getSerialNumber(), new Date(0), 0);
+    }
+    try {
+      return TestIdentity.pem(
+          list.build(new JcaContentSignerBuilder("SHA256withECDSA").build(key)));
+    } catch (OperatorCreationException e) {
       throw new IllegalStateException(e);
     }
   }

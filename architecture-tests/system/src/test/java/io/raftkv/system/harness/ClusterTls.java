@@ -72,10 +72,11 @@ public final class ClusterTls {
   }
 
   /** Replaces the node's certificate and key, one file after the other, as a renewal tool does. */
-  public void renew(String node, TestCa by) throws IOException {
+  public TestIdentity renew(String node, TestCa by) throws IOException {
     present = by;
     TestIdentity identity = by.issue(CertificateSpec.node(node));
     identity.write(file(node + "-cert.pem"), file(node + "-key.pem"));
+    return identity;
   }
 
   /** Makes the nodes trust only these CAs. */

@@ -3,6 +3,7 @@ package io.raftkv.system.security;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -30,6 +31,7 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.Principal;
 import java.time.Duration;
@@ -177,6 +179,36 @@ final class TlsClusterIT {
     }
     assertThrows(IOException.class, () -> peer(node, null));
     assertTrue(node.log().contains("refused a caller at the peers' port"), node.logTail());
+  }
+
+  @Test
+  void aRevokedNodeGetsNoMoreDataUntilItHasAnotherCertificate(@TempDir Path other)
+      throws IOException {
+    ClusterTls files = new ClusterTls(other);
+    TestIdentity leaked = files.renew("n3", files.first);
+    Path list = Files.writeString(other.resolve("crl.pem"), files.first.revocationList());
+    ClusterProcesses three = CLUSTERS.open(new Loopback(), files, "--tls.peer-crl-file=" + list);
+    three.form(3);
+    ClusterNode revoked = three.nodes().getLast();
+    NodeClient sound = three.nodes().getFirst().client();
+
+    Files.writeString(list, files.first.revocationList(leaked));
+    Await.until(
+        ClusterProcesses.AGREEMENT,
+        "the revoked node is cut off",
+        () -> revoked.client().get("/ready").status() == 503);
+    Await.until(
+        ClusterProcesses.AGREEMENT,
+        "a write without that node",
+        () -> sound.put("later", "x").status() / 100 == 2);
+    assertNotEquals(200, revoked.client().get("/keys/later?consistency=stale").status());
+
+    files.renew("n3", files.first);
+    three.awaitReady(three.nodes());
+    assertEquals("x", revoked.client().read("later").body());
+    for (ClusterNode node : three.nodes()) {
+      node.kill();
+    }
   }
 
   /** Returns the CA of the certificate that clients see on a new connection. */

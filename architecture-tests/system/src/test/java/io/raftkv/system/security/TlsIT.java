@@ -7,19 +7,27 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftkv.system.harness.Await;
 import io.raftkv.system.harness.Distribution;
 import io.raftkv.system.harness.KvCliProcess;
 import io.raftkv.system.harness.KvCliProcess.Ended;
 import io.raftkv.system.harness.ServerProcess;
 import io.raftkv.testkit.tls.CertificateSpec;
 import io.raftkv.testkit.tls.TestCa;
+import io.raftkv.testkit.tls.TestIdentity;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.net.SocketException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -138,6 +146,62 @@ final class TlsIT {
       assertEquals(3, assertRefused.code(), assertRefused.toString());
       assertTrue(assertRefused.err().contains("--cert"), assertRefused.err());
       assertEquals(1, assertRefused.err().lines().count(), assertRefused.err());
+    }
+  }
+
+  @Test
+  void aRevocationClosesTheOpenConnectionsOfThatClient() throws Exception {
+    TestIdentity leaked = ca.issue(CertificateSpec.client("ann"));
+    TestIdentity renewed = ca.issue(CertificateSpec.client("ann"));
+    Path list = Files.writeString(folder.resolve("crl.pem"), ca.revocationList());
+    String[] flags =
+        flags("--tls.enable-mtls", "--tls.crl-file=" + list, "--etcd.addr=127.0.0.1:0");
+    try (ServerProcess server = ServerProcess.start(folder.resolve("data"), flags);
+        SSLSocket http = connect(server, "http", leaked);
+        SSLSocket grpc = connect(server, "grpc", leaked);
+        SSLSocket etcd = connect(server, "etcd", leaked);
+        SSLSocket other = connect(server, "http", renewed)) {
+      assertTrue(health(http).startsWith("HTTP/1.1 200"));
+      assertTrue(health(etcd).startsWith("HTTP/1.1 "));
+      assertTrue(grpc.getInputStream().read() >= 0, "the settings of HTTP/2");
+
+      Files.writeString(list, ca.revocationList(leaked));
+      Await.until(
+          Duration.ofSeconds(30),
+          "a closed connection at each port",
+          () ->
+              server.out().lines().filter(line -> line.contains("revoked certificate: 1")).count()
+                  == 3);
+
+      for (SSLSocket socket : List.of(http, grpc, etcd)) {
+        awaitEnd(socket);
+      }
+      assertTrue(health(other).startsWith("HTTP/1.1 200"));
+    }
+  }
+
+  private SSLSocket connect(ServerProcess server, String api, TestIdentity as) throws IOException {
+    Matcher port = Pattern.compile(api + "=127\\.0\\.0\\.1:(\\d+)").matcher(server.out());
+    assertTrue(port.find(), server.out());
+    SSLSocket socket =
+        (SSLSocket)
+            ca.context(as)
+                .getSocketFactory()
+                .createSocket("127.0.0.1", Integer.parseInt(port.group(1)));
+    socket.setSoTimeout(10_000);
+    SSLParameters parameters = socket.getSSLParameters();
+    parameters.setApplicationProtocols(new String[] {api.equals("grpc") ? "h2" : "http/1.1"});
+    socket.setSSLParameters(parameters);
+    socket.startHandshake();
+    return socket;
+  }
+
+  /** Fails with a timeout if the server keeps the connection. */
+  private static void awaitEnd(SSLSocket socket) throws IOException {
+    try {
+      socket.getInputStream().transferTo(OutputStream.nullOutputStream());
+    } catch (SocketException _) {
+      // A reset is an end, too.
     }
   }
 

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A node's TLS context, loaded from its PEM files. When the files change, new connections use the
- * new contents, and open ones stay. Invalid files are ignored. Thread-safe, but only one thread may
- * call {@link #reload}.
+ * new contents, and open ones stay unless they are revoked. Invalid files are ignored. Thread-safe,
+ * but only one thread may call {@link #reload}.
  */
 public final class NodeTls {
   private static final Logger LOG = LogManager.getLogger(NodeTls.class);
@@ -34,6 +34,7 @@ public final class NodeTls {
   private final InstantSource clock;
   private final X509ExtendedKeyManager peerKeys;
   private final @Nullable X509ExtendedTrustManager swappableTrust;
+  private final Revocations revocations = new Revocations();
   private volatile SSLContext context;
   private TlsFiles.Texts used;
   private volatile ChainExpiry expiry;
@@ -49,6 +50,7 @@ public final class NodeTls {
     this.clock = clock;
     used = files.read();
     TlsMaterial first = material(used, toleratesFaults);
+    revocations.use(used);
     faults = first.faults();
     context = first.context();
     expiry = first.expiry();
@@ -94,6 +96,10 @@ public final class NodeTls {
     return context;
   }
 
+  public Revocations revocations() {
+    return revocations;
+  }
+
   /** Returns when the certificate in use expires, or the first one up to its authority. */
   public ChainExpiry expiry() {
     return expiry;
@@ -121,7 +127,7 @@ public final class NodeTls {
     if (swappableTrust == null) {
       throw new IllegalStateException("a node alone has no peers");
     }
-    return new PeerTrust(swappableTrust, files.clientCertificate() == null, addresses);
+    return new PeerTrust(swappableTrust, files.clientCertificate() == null, addresses, revocations);
   }
 
   /** Returns whether this TLS of the peers would take the certificates of these clients. */
@@ -157,6 +163,7 @@ public final class NodeTls {
     } catch (TlsException error) {
       reject(String.valueOf(error.getMessage()));
     }
+    revocations.closePeers(); // each time, since a handshake may have overlapped the change
     remind();
   }
 
@@ -175,6 +182,7 @@ public final class NodeTls {
 
   private void use(TlsFiles.Texts texts, TlsMaterial material) {
     used = texts;
+    revocations.use(texts);
     faults = material.faults();
     expiry = material.expiry();
     nextReminder = Instant.MIN;

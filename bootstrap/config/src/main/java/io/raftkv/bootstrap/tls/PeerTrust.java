@@ -27,6 +27,7 @@ final class PeerTrust extends EngineTrust {
   private final X509ExtendedTrustManager cas;
   private final boolean needsBothUsages;
   private final CallerAddresses addresses;
+  private final Revocations revocations;
   private final AtomicLong lastWarned = new AtomicLong(System.nanoTime() - WARN_EVERY_NANOS);
 
   /**
@@ -34,7 +35,12 @@ final class PeerTrust extends EngineTrust {
    *
    * @param needsBothUsages false if nodes call with other certificates than they serve with
    */
-  PeerTrust(X509ExtendedTrustManager cas, boolean needsBothUsages, CallerAddresses addresses) {
+  PeerTrust(
+      X509ExtendedTrustManager cas,
+      boolean needsBothUsages,
+      CallerAddresses addresses,
+      Revocations revocations) {
+    this.revocations = revocations;
     this.cas = cas;
     this.needsBothUsages = needsBothUsages;
     this.addresses = addresses;
@@ -86,6 +92,7 @@ final class PeerTrust extends EngineTrust {
             addresses.check(chain[0], InetAddress.ofLiteral(engine.getPeerHost()));
           }
         });
+    revocations.addPeer(engine);
   }
 
   @Override
@@ -103,6 +110,7 @@ final class PeerTrust extends EngineTrust {
             cas.checkClientTrusted(chain, ANY_KEY);
           }
         });
+    revocations.addPeer(engine);
   }
 
   @Override

@@ -37,7 +37,7 @@ final class PeerTrustTest {
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(
         new KeyManager[] {own.keys()},
-        new TrustManager[] {new PeerTrust(AUTHORITY.trust(), true, ANY_ADDRESS)},
+        new TrustManager[] {new PeerTrust(AUTHORITY.trust(), true, ANY_ADDRESS, new Revocations())},
         null);
     return context;
   }
@@ -129,7 +129,10 @@ final class PeerTrustTest {
             _ -> "a.b.reverse.test");
     SSLContext server =
         TlsContexts.of(
-            NODE.keys(), new TrustManager[] {new PeerTrust(AUTHORITY.trust(), true, addresses)});
+            NODE.keys(),
+            new TrustManager[] {
+              new PeerTrust(AUTHORITY.trust(), true, addresses, new Revocations())
+            });
     CertificateSpec spec = CertificateSpec.node("n2");
     SSLContext client =
         withKeys(AUTHORITY.issue(named == null ? spec.forHosts() : spec.forHosts(named)));

@@ -84,7 +84,7 @@ final class TokenTlsTest {
     PeerTls certified =
         new PeerTls(
             CA.issue(CertificateSpec.node("n").withKey(keyKind)).keys(),
-            new PeerTrust(CA.trust(), true, PeerTrustTest.ANY_ADDRESS),
+            new PeerTrust(CA.trust(), true, PeerTrustTest.ANY_ADDRESS, new Revocations()),
             false,
             false,
             null);
