@@ -324,6 +324,10 @@ final class AccessIT {
       served.process().killHard();
     }
     try (Served served = start(Map.of())) {
+      assertEquals(401, served.client().get("/keys/before").status());
+      served.process().killHard();
+    }
+    try (Served served = start(Map.of("AUTH__ENABLED", "false"))) {
       assertEquals("1", served.client().get("/keys/before").text());
       assertEquals("2", served.client().get("/keys/during").text());
       assertEquals(201, served.client().put("after", "3").status());
