@@ -90,7 +90,7 @@ public final class SecurityGuard {
     // People try the flags one after the other in one folder, so the server still starts.
     lacksAuth =
         stored.contains(Settings.AUTH_ENABLED.name())
-            && !configuration.isSet(Settings.AUTH_ENABLED);
+            && SecuritySettings.leavesAuthOut(configuration);
     isLocalOnly = true;
     LOG.warn(
         "this server listens only on loopback, because it lacks security settings of an earlier run;"

@@ -318,7 +318,7 @@ final class SecurityGuardTest {
     start(alone + "--auth");
     createAdmin(hasDefaultPassword);
     assertEquals(isClosed, start(alone).requiresCredentials());
-    assertEquals(isClosed, start(alone).requiresCredentials());
+    assertEquals(isClosed, start(alone + "--auth=auto").requiresCredentials());
     assertFalse(start(alone + "--auth=false").requiresCredentials());
     assertFalse(start(alone).requiresCredentials());
   }
