@@ -50,8 +50,8 @@ spec:
               type: object
               required: [version]
               x-kubernetes-validations:
-                - rule: size(self.users) == 0 || (has(self.auth.enabled) && self.auth.enabled)
-                  message: users need auth.enabled
+                - rule: size(self.users) == 0 || !has(self.auth.enabled) || self.auth.enabled
+                  message: users need access control, but auth.enabled is false
                 - rule: >-
                     !self.restore.from.startsWith('/') || self.backup.existingClaim != ''
                   message: restore.from names a folder, so backup.existingClaim must name the volume at /backups
@@ -195,8 +195,8 @@ spec:
                   properties:
                     enabled:
                       description: >-
-                        Whether all ports use TLS. A change restarts the nodes one by one, twice. Default: false; with
-                        existingSecret or extraHosts, or once the nodes use TLS, you must set it.
+                        Whether all ports use TLS with certificates. A change takes several rolling restarts. Default:
+                        false; with existingSecret or extraHosts, or once the nodes use TLS, you must set it.
                       type: boolean
                     allowPlain:
                       description: With enabled, whether all ports also accept plain connections, while clients move.
@@ -246,8 +246,9 @@ spec:
                   properties:
                     enabled:
                       description: >-
-                        Whether clients need credentials. A change restarts the nodes one by one. Default: false; with
-                        existingSecret, or once the nodes have access control, you must set it.
+                        Whether clients need credentials. A change restarts the nodes one by one. Default: true, but a
+                        cluster that an earlier operator ran without access control stays open. With existingSecret,
+                        you must set it.
                       type: boolean
                     allowAnonymous:
                       description: With enabled, whether requests without credentials are served, while clients move.
@@ -255,8 +256,8 @@ spec:
                       default: false
                     existingSecret:
                       description: >-
-                        Your Secret with admin_password, jwt_secret and cluster_token. If empty, the operator creates
-                        the Secret NAME-auth.
+                        Your Secret with admin_password, jwt_secret, cluster_token and, optionally, admin_key. If empty,
+                        the operator creates the Secret NAME-auth.
                       type: string
                       default: ''
                       maxLength: 253
@@ -370,7 +371,9 @@ spec:
                       type: boolean
                       default: false
                 restore:
-                  description: The backup from which the data come. A change replaces all data of the cluster.
+                  description: >-
+                    The backup from which the data come. A new value of from, store, to, toRevision or trigger replaces
+                    all data of the cluster. Removing a field does not.
                   type: object
                   default: {}
                   x-kubernetes-validations:
@@ -543,9 +546,13 @@ spec:
                 replaceAfter:
                   description: >-
                     How long a machine may fail to confirm the end of a deleted pod. The operator then deletes that
-                    node's claim, although the data may be sound. With 0s it never does. Nor does it with 10m,
-                    which an earlier release stored as its default; write 600s for ten minutes.
+                    node's claim, although the data may be sound. With 0s it never does.
                   type: string
+                  x-kubernetes-validations:
+                    # The operator cannot tell a user's 10m from the default that an earlier definition stored.
+                    - rule: self != '10m' || (oldSelf.hasValue() && oldSelf.value() == '10m')
+                      optionalOldSelf: true
+                      message: write 600s for ten minutes, because 10m was once the default
                   default: '0s'
                   maxLength: 32
                   pattern: '^[0-9]+(ms|s|m|h|d)([0-9]+(ms|s|m|h))*$'
@@ -626,6 +633,10 @@ spec:
                   description: When the nodes' certificate ends.
                   type: string
                   format: date-time
+                adminSecret:
+                  description: >-
+                    The Secret whose admin_password logs in the user admin. Missing without access control.
+                  type: string
                 conditions:
                   description: >-
                     Ready: a quorum serves. Progressing: the spec is not reached yet. Degraded: something is wrong.

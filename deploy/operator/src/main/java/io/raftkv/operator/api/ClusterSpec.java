@@ -6,7 +6,13 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Toleration;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +56,8 @@ public record ClusterSpec(
    */
   private static final String STORED_DEFAULT = "10m";
 
+  private static final Pattern RELEASE = Pattern.compile("v?([0-9]{1,4})\\.[0-9].*");
+
   /** Returns whether {@code replaceAfter} has a value that nobody may have chosen. */
   public boolean hasStoredDefault() {
     return STORED_DEFAULT.equals(replaceAfter);
@@ -63,7 +71,38 @@ public record ClusterSpec(
     return hasStoredDefault() ? Duration.ZERO : Durations.parse(replaceAfter);
   }
 
+  /** Returns the first number of the version; empty for a tag such as {@code stable}. */
+  public OptionalInt majorVersion() {
+    Matcher release = RELEASE.matcher(version);
+    return release.matches()
+        ? OptionalInt.of(Integer.parseInt(release.group(1)))
+        : OptionalInt.empty();
+  }
+
+  /** Returns the name of the environment variable for a setting of the server. */
+  public static String variable(String path) {
+    return "RAFTKV_" + path.replace(".", "__").toUpperCase(Locale.ROOT);
+  }
+
+  /** Returns the value that {@code extraEnv} or {@code config} gives to a setting of the server. */
+  public Optional<String> setting(String path) {
+    return extraEnv.stream()
+        .filter(entry -> entry.getName().equals(variable(path)))
+        .map(entry -> Objects.toString(entry.getValue(), ""))
+        .findAny()
+        .or(() -> Optional.ofNullable(config.get(path)).map(Object::toString));
+  }
+
   public ClusterSpec withTls(Tls other) {
+    return with(other, auth);
+  }
+
+  /** Returns this spec with access control switched on or off. */
+  public ClusterSpec withAuth(boolean enabled) {
+    return with(tls, new Auth(enabled, auth.allowAnonymous(), auth.existingSecret()));
+  }
+
+  private ClusterSpec with(Tls otherTls, Auth otherAuth) {
     return new ClusterSpec(
         version,
         image,
@@ -72,8 +111,8 @@ public record ClusterSpec(
         resources,
         config,
         extraEnv,
-        other,
-        auth,
+        otherTls,
+        otherAuth,
         users,
         backup,
         restore,
@@ -182,9 +221,23 @@ public record ClusterSpec(
       String keepOldClaims,
       @Nullable String to,
       @Nullable Long toRevision) {
-    /** Returns a text that changes whenever another restore is wanted; empty if none is. */
+    /** Returns the text under which a timeline records this restore; empty if none is wanted. */
     public String request() {
       return from.isEmpty() ? "" : String.join("\n", source(), store, trigger);
+    }
+
+    /**
+     * Returns whether this asks for nothing but an earlier {@link #request}. Only a new value asks
+     * for a restore: a user who removes a field cleans up, and does not want to lose the data.
+     */
+    public boolean isDoneBy(String earlier) {
+      String[] fields = earlier.split("\n", 3);
+      return from.isEmpty()
+          || (fields.length == 3
+              && (fields[0].equals(source())
+                  || (!hasMoment() && fields[0].startsWith(from + " at ")))
+              && (store.isEmpty() || store.equals(fields[1]))
+              && (trigger.isEmpty() || trigger.equals(fields[2])));
     }
 
     /** Returns whether the restore ends at a time or revision, instead of at a backup. */

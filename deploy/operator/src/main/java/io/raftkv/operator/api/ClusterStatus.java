@@ -22,6 +22,7 @@ public record ClusterStatus(
     @Nullable LastBackup lastBackup,
     @Nullable String restoredFrom,
     @Nullable String certificateExpiresAt,
+    @Nullable String adminSecret,
     List<Condition> conditions) {
 
   /** A node of the cluster. */

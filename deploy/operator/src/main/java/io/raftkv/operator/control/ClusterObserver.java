@@ -7,10 +7,10 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.raftkv.operator.plan.Node;
 import io.raftkv.operator.plan.NodeSet;
 import io.raftkv.operator.plan.PlannerInput;
-import io.raftkv.operator.plan.PodFingerprint;
 import io.raftkv.operator.plan.Problem;
 import io.raftkv.operator.plan.Shard;
 import io.raftkv.operator.shape.ObjectNames;
+import io.raftkv.operator.shape.Pods;
 import io.raftkv.operator.store.Reply;
 import io.raftkv.operator.store.StoreClient;
 import java.time.Duration;
@@ -219,9 +219,7 @@ final class ClusterObserver {
         pod == null
             ? null
             : new Node.Pod(
-                new PodFingerprint(
-                    pod.getMetadata().getLabels().getOrDefault(ObjectNames.REVISION, ""),
-                    pod.getMetadata().getAnnotations().getOrDefault(ObjectNames.MODE, "")),
+                Pods.fingerprint(pod),
                 diagnosis.phase(pod),
                 responds,
                 diagnosis.since(pod, problem == null),

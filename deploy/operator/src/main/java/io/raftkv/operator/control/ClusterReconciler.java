@@ -119,8 +119,17 @@ public final class ClusterReconciler implements Reconciler<RaftKVCluster> {
       patch.setStatus(result.status());
       context.kube().writeStatus(cluster, patch);
       announce(context, conditions.before(), result.status().conditions());
+      String secret = result.status().adminSecret();
+      if (secret != null && (before == null || before.adminSecret() == null)) {
+        context.kube().recordEvent(cluster, false, "AccessControl", loginAdvice(context, secret));
+      }
     }
     return result.pause();
+  }
+
+  private static String loginAdvice(ReconcileContext context, String secret) {
+    return "clients need credentials; log in as admin, whose password this prints: kubectl -n %s get secret %s -o jsonpath={.data.admin_password} | base64 -d"
+        .formatted(context.names().namespace(), secret);
   }
 
   /** Returns the last status with the reason why the operator cannot go on. */
@@ -146,6 +155,7 @@ public final class ClusterReconciler implements Reconciler<RaftKVCluster> {
                 null,
                 null,
                 null,
+                null,
                 now)
             : new ClusterStatus(
                 conditions.generation(),
@@ -159,6 +169,7 @@ public final class ClusterReconciler implements Reconciler<RaftKVCluster> {
                 before.lastBackup(),
                 before.restoredFrom(),
                 before.certificateExpiresAt(),
+                before.adminSecret(),
                 now),
         BLOCKED);
   }

@@ -3,7 +3,9 @@ package io.raftkv.operator.control;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.raftkv.operator.plan.PodFingerprint;
 import io.raftkv.operator.shape.ObjectNames;
+import io.raftkv.operator.shape.Pods;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,6 +21,14 @@ record Inventory(Map<String, Pod> pods, Map<String, PersistentVolumeClaim> claim
   private static <T extends HasMetadata> Map<String, T> byName(List<T> objects) {
     return objects.stream()
         .collect(Collectors.toMap(object -> object.getMetadata().getName(), object -> object));
+  }
+
+  /** Returns the fingerprints of the nodes' pods. */
+  List<PodFingerprint> fingerprints() {
+    return pods.values().stream()
+        .filter(pod -> pod.getMetadata().getLabels().containsKey(ObjectNames.TIMELINE))
+        .map(Pods::fingerprint)
+        .toList();
   }
 
   /** Returns the number of nodes that the pods and claims of each timeline imply. */

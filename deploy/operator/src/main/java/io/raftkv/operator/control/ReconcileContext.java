@@ -13,10 +13,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The context of one reconciliation: the cluster's resource, the Kubernetes client, and the time.
+ *
+ * @param spec the resource's spec, perhaps with values that the operator has chosen for it
  */
-record ReconcileContext(RaftKVCluster cluster, Kube kube, Instant now) {
-  ClusterSpec spec() {
-    return cluster.getSpec();
+record ReconcileContext(RaftKVCluster cluster, ClusterSpec spec, Kube kube, Instant now) {
+  ReconcileContext(RaftKVCluster cluster, Kube kube, Instant now) {
+    this(cluster, cluster.getSpec(), kube, now);
+  }
+
+  ReconcileContext withSpec(ClusterSpec other) {
+    return new ReconcileContext(cluster, other, kube, now);
   }
 
   ObjectNames names() {

@@ -39,6 +39,9 @@ final class Reconciliation {
   /** The time for which steps may fail before that is reported. Most failures are lost races. */
   private static final Duration FAILING = Duration.ofSeconds(10);
 
+  private final StateConfigMap stateConfigMap;
+  private final Inventory inventory;
+  private final OperatorState read;
   private final ReconcileContext context;
   private final ReconcileCache cache;
   private final StoreClients clients;
@@ -50,8 +53,12 @@ final class Reconciliation {
   /** The status to write, and the time until the next reconciliation. */
   record Result(ClusterStatus status, Duration pause) {}
 
-  Reconciliation(ReconcileContext context, ReconcileCache cache, StoreClients clients) {
-    this.context = context;
+  /** Reads the cluster's objects and its stored state, which completes the spec. */
+  Reconciliation(ReconcileContext given, ReconcileCache cache, StoreClients clients) {
+    stateConfigMap = new StateConfigMap(given);
+    inventory = Inventory.read(given.kube(), given.names());
+    read = stateConfigMap.read(inventory);
+    context = given.withSpec(read.complete(given.spec()));
     this.cache = cache;
     this.clients = clients;
     secrets = new Secrets(context);
@@ -60,15 +67,12 @@ final class Reconciliation {
   }
 
   Result run(Conditions conditions) {
-    StateConfigMap stateConfigMap = new StateConfigMap(context);
-    Inventory inventory = Inventory.read(context.kube(), context.names());
-    OperatorState read = stateConfigMap.read(inventory);
     resourceSync.syncServices(read, cache);
     secrets.provide(read);
     ClusterObserver observer =
         new ClusterObserver(
             context, inventory, secrets.client(clients, read, inventory.pods().values()));
-    Map<Integer, Observation> observations = observe(observer, inventory, read);
+    Map<Integer, Observation> observations = observe(observer, read);
     int timeline = read.serving() == null ? 0 : read.serving().number();
     Observation serving = observations.getOrDefault(timeline, Observation.NONE);
     OperatorState state = backups.poll(read, serving);
@@ -77,14 +81,14 @@ final class Reconciliation {
     }
     Map<Integer, NodeSet> timelines = new HashMap<>();
     observations.forEach((number, observation) -> timelines.put(number, observation.nodes()));
-    ClusterSpec next = TlsSwitch.nextSpec(context.spec(), state, timelines);
-    Pods pods = new Pods(context.names(), next);
-    PodFingerprint fingerprint = pods.podFingerprint(secrets.fingerprint());
+    TlsSwitch.Stage next = TlsSwitch.next(context.spec(), state, timelines);
+    Pods pods = new Pods(context.names(), next.spec());
+    PodFingerprint fingerprint = pods.podFingerprint(next.transport(), secrets.fingerprint());
     Supplier<String> checkRevision =
         () -> pods.checkRevision(fingerprint, secrets.restoreFingerprint());
     PlannerInput input =
         new PlannerInput(
-            next,
+            next.spec(),
             fingerprint,
             blocker(state),
             state,
@@ -101,7 +105,7 @@ final class Reconciliation {
     if (!acted) {
       resourceSync.reconcileClaims(inventory, state);
     }
-    reconcileUsers(inventory, serving, stateConfigMap);
+    reconcileUsers(serving);
     Step shown = step.action() instanceof Step.Idle ? unfinished(step, state) : step;
     collectProblems(serving);
     ClusterStatus status =
@@ -109,7 +113,7 @@ final class Reconciliation {
             .status(
                 context.names(),
                 conditions,
-                name -> version(inventory, name),
+                this::version,
                 backups.last(state),
                 secrets.certificateEnd());
     // The leader needs a moment until it reports the moves that a drain has begun.
@@ -121,14 +125,7 @@ final class Reconciliation {
   /** Returns why no pod can be made from the spec; null if nothing prevents it. */
   private @Nullable Problem blocker(OperatorState state) {
     Problem omission = state.omittedProtection(context.spec());
-    return omission != null ? omission : secrets.blocker(restoresBackup(state));
-  }
-
-  /** Returns whether the spec names a backup that the cluster does not serve yet. */
-  private boolean restoresBackup(OperatorState state) {
-    var restore = context.spec().restore();
-    return !restore.from().isEmpty()
-        && (state.serving() == null || !state.serving().request().equals(restore.request()));
+    return omission != null ? omission : secrets.blocker(state);
   }
 
   private void collectProblems(Observation serving) {
@@ -137,8 +134,7 @@ final class Reconciliation {
     problems.addAll(serving.alarms());
   }
 
-  private void reconcileUsers(
-      Inventory inventory, Observation serving, StateConfigMap stateConfigMap) {
+  private void reconcileUsers(Observation serving) {
     resourceSync.syncUsers();
     String leader = serving.nodes().leader();
     Pod pod = leader == null ? null : inventory.pods().get(leader);
@@ -148,13 +144,12 @@ final class Reconciliation {
     }
   }
 
-  private static @Nullable String version(Inventory inventory, String node) {
+  private @Nullable String version(String node) {
     Pod pod = inventory.pods().get(node);
     return pod == null ? null : pod.getMetadata().getAnnotations().get(ObjectNames.VERSION);
   }
 
-  private static Map<Integer, Observation> observe(
-      ClusterObserver observer, Inventory inventory, OperatorState state) {
+  private Map<Integer, Observation> observe(ClusterObserver observer, OperatorState state) {
     Map<Integer, Observation> observations = new HashMap<>();
     for (OperatorState.Retired retired : state.retired()) {
       observations.put(

@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.Secret;
 import io.raftkv.operator.api.ClusterSpec;
 import io.raftkv.operator.plan.OperatorState;
 import io.raftkv.operator.plan.Problem;
+import io.raftkv.operator.plan.Transport;
 import io.raftkv.operator.shape.Environment;
 import io.raftkv.operator.shape.ObjectNames;
 import io.raftkv.operator.shape.Pods;
@@ -55,6 +56,11 @@ final class Secrets {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
   }
 
+  /** Returns the text of a new API key. */
+  static String randomApiKey() {
+    return "rftkv_" + random();
+  }
+
   /** Creates and renews the operator's own Secrets. */
   void provide(OperatorState state) {
     if (spec.auth().existingSecret().isEmpty()) {
@@ -63,6 +69,10 @@ final class Secrets {
       Map<String, String> entries = Kube.entries(present);
       if (present == null || Kube.belongs(present, names)) {
         AUTH.forEach(key -> entries.putIfAbsent(key, random()));
+        // Only a store that creates its admin takes the key.
+        if (present == null && state.serving() == null && spec.restore().from().isEmpty()) {
+          entries.put("admin_key", randomApiKey());
+        }
         kube.write(present, context.metadata(name, context.ownersOfData()), entries);
       }
       known.put(name, entries);
@@ -126,11 +136,12 @@ final class Secrets {
   }
 
   /** Returns why no pod can be made from the spec; null if nothing prevents it. */
-  @Nullable Problem blocker(boolean restores) {
+  @Nullable Problem blocker(OperatorState state) {
     String rejectionReason = Environment.rejectionReason(spec);
     if (rejectionReason != null) {
       return Problem.Kind.SPEC.because(rejectionReason);
     }
+    boolean restores = !spec.restore().from().isEmpty() && state.lacksDataOf(spec);
     ClusterSpec.Encryption encryption = spec.encryption();
     return Stream.of(
             spec.tls().usesOwnCa() ? taken : null,
@@ -138,6 +149,7 @@ final class Secrets {
                 "auth",
                 names.authSecret(spec),
                 spec.auth().applies() ? AUTH : List.of("cluster_token")),
+            restores ? null : changedToken(state.proven()),
             missingEntries(
                 "tls",
                 spec.tls().applies() ? names.tlsSecret(spec) : "",
@@ -151,6 +163,23 @@ final class Secrets {
         .filter(Objects::nonNull)
         .findFirst()
         .orElse(null);
+  }
+
+  /** Returns the problem of another Secret whose token the running nodes would refuse. */
+  private @Nullable Problem changedToken(OperatorState.@Nullable Proven proven) {
+    if (proven == null || Transport.of(proven.shape().mode()) != Transport.TOKEN) {
+      return null;
+    }
+    String before = names.authSecret(proven.spec());
+    String token = entries(before).get("cluster_token");
+    String after = names.authSecret(spec);
+    return token == null || token.equals(entries(after).get("cluster_token"))
+        ? null
+        : Problem.Kind.SECRET.because(
+            "the nodes connect by the cluster_token of the Secret "
+                + before
+                + "; copy it into the Secret "
+                + after);
   }
 
   private @Nullable Problem missingEntries(String section, String name, List<String> keys) {

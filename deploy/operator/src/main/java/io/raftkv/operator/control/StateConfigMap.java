@@ -48,7 +48,7 @@ final class StateConfigMap {
 
   /**
    * Returns the stored state. A state that is lost, or left by an earlier cluster of this name, is
-   * rebuilt from the claims.
+   * rebuilt from the claims. The decision about access control is stored before any pod has it.
    */
   OperatorState read(Inventory inventory) {
     ConfigMap map = stored;
@@ -58,7 +58,7 @@ final class StateConfigMap {
         map != null
             && map.getData().containsKey(STATE_KEY)
             && (own || !inventory.claims().isEmpty());
-    OperatorState state =
+    OperatorState found =
         map != null && usable
             ? context
                 .kube()
@@ -66,7 +66,9 @@ final class StateConfigMap {
                 .getKubernetesSerialization()
                 .unmarshal(map.getData().get(STATE_KEY), OperatorState.class)
             : adopt(inventory);
+    OperatorState state = found.decidingAuth(inventory.fingerprints());
     if (map == null
+        || !state.equals(found)
         || !own
         || !usable
         || !map.getMetadata().getOwnerReferences().equals(context.ownersOfData())) {
@@ -102,7 +104,8 @@ final class StateConfigMap {
     OperatorState.Timeline serving =
         new OperatorState.Timeline(
             number, size, context.spec().restore().request(), "", OperatorState.Stage.NORMAL);
-    return new OperatorState(serving, null, retired, null, null, context.spec().backup().trigger());
+    return new OperatorState(
+        serving, null, retired, null, null, context.spec().backup().trigger(), null);
   }
 
   /** Returns the uids of this resource, and of the deleted ones whose data it continues with. */

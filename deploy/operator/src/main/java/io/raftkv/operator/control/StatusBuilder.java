@@ -46,6 +46,11 @@ record StatusBuilder(PlannerInput input, Step step, boolean serves, List<Problem
           Problem.Kind.MOUNT,
           Problem.Kind.DISK_FAILED);
 
+  private static final Problem STORED_DEFAULT =
+      Problem.Kind.SPEC.because(
+          "spec.replaceAfter is 10m, which an earlier release stored without being asked; write"
+              + " 600s to give up the volumes of silent machines after that time, or 0s to keep them");
+
   private NodeSet serving() {
     OperatorState.Timeline serving = input.state().serving();
     return serving == null ? NodeSet.EMPTY : input.nodes(serving.number());
@@ -172,6 +177,9 @@ record StatusBuilder(PlannerInput input, Step step, boolean serves, List<Problem
                         name
                             + " is a member, but no node of this cluster; remove it by kvcli cluster remove")));
     problems.addAll(others);
+    if (input.spec().hasStoredDefault()) {
+      problems.add(STORED_DEFAULT);
+    }
     return problems;
   }
 
@@ -193,16 +201,7 @@ record StatusBuilder(PlannerInput input, Step step, boolean serves, List<Problem
             + "; if its data are lost for good, annotate the pod with "
             + ObjectNames.REPLACE
             + "=true"
-            + ignoredDefault(node)
         : node.describe();
-  }
-
-  private String ignoredDefault(Node node) {
-    return input.spec().hasStoredDefault()
-            && Objects.requireNonNull(node.problem()).kind() == Problem.Kind.UNREACHABLE
-        ? "; spec.replaceAfter is ignored, since 10m was once its default: set it to 600s to give up"
-            + " the volumes of silent machines after that time"
-        : "";
   }
 
   /** Returns whether the node was sound, and has been removed on purpose. */
@@ -278,6 +277,7 @@ record StatusBuilder(PlannerInput input, Step step, boolean serves, List<Problem
         backup,
         timeline == null || timeline.backup().isEmpty() ? null : timeline.backup(),
         certificateEnd,
+        input.spec().auth().applies() ? names.authSecret(input.spec()) : null,
         conditions(conditions));
   }
 }

@@ -38,7 +38,8 @@ public final class StoreClients {
     String host = address.contains(":") ? "[" + address + "]" : address;
     // A user who takes TLS back halfway may have deleted the Secret of the certificate already.
     Transport transport = Pods.transport(pod);
-    boolean tls = transport == Transport.TLS || (transport == Transport.BOTH && client.hasCas());
+    boolean tls =
+        transport == Transport.TLS || (transport == Transport.TLS_OR_PLAIN && client.hasCas());
     return client.at(
         URI.create((tls ? "https://" : "http://") + host + ":" + ObjectNames.HTTP_PORT),
         pod.getMetadata().getUid(),

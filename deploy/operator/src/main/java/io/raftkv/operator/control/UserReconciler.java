@@ -88,11 +88,13 @@ public final class UserReconciler implements Reconciler<RaftKVUser>, Cleaner<Raf
     if (cluster == null) {
       return new Outcome(false, "ClusterNotFound", "the namespace has no RaftKVCluster " + name);
     }
-    if (!cluster.getSpec().auth().applies()) {
-      return new Outcome(
-          false,
-          "AuthDisabled",
-          "the cluster " + name + " has no users, because its spec.auth.enabled is false");
+    if (!hasAuth(cluster)) {
+      return timeline(cluster) == 0 && cluster.getSpec().auth().enabled() == null
+          ? new Outcome(false, WAITING, "waiting until the cluster " + name + " serves")
+          : new Outcome(
+              false,
+              "AuthDisabled",
+              "the cluster " + name + " has no users; set its spec.auth.enabled to true");
     }
     Secret secret = kube.secret(user.secretName());
     ReconcileContext context = new ReconcileContext(cluster, kube, Instant.now());
@@ -186,6 +188,13 @@ public final class UserReconciler implements Reconciler<RaftKVUser>, Cleaner<Raf
     return cluster == null || cluster.isMarkedForDeletion() ? null : cluster;
   }
 
+  /** Returns whether the cluster has access control. The status tells what the spec leaves out. */
+  private static boolean hasAuth(RaftKVCluster cluster) {
+    Boolean enabled = cluster.getSpec().auth().enabled();
+    ClusterStatus status = cluster.getStatus();
+    return enabled != null ? enabled : status != null && status.adminSecret() != null;
+  }
+
   private static int timeline(RaftKVCluster cluster) {
     ClusterStatus status = cluster.getStatus();
     return status == null || status.timeline() == null ? 0 : status.timeline();
@@ -271,7 +280,7 @@ public final class UserReconciler implements Reconciler<RaftKVUser>, Cleaner<Raf
   private @Nullable String delete(Kube kube, RaftKVUser user) {
     RaftKVCluster cluster = cluster(kube, user);
     if (cluster == null
-        || !cluster.getSpec().auth().applies()
+        || !hasAuth(cluster)
         || timeline(cluster) == 0
         || holders(kube, user).findAny().isPresent()) {
       return null;

@@ -35,7 +35,7 @@ record UserSecret(
         secret == null ? Map.of() : secret.getMetadata().getAnnotations();
     return new UserSecret(
         entries.getOrDefault("password", Secrets.random()),
-        entries.getOrDefault("api_key", newKey()),
+        entries.getOrDefault("api_key", Secrets.randomApiKey()),
         annotations.getOrDefault(ROTATION, ""),
         entries.getOrDefault(PREVIOUS_KEY, ""),
         Instant.parse(annotations.getOrDefault(ROTATED_AT, Instant.EPOCH.toString())));
@@ -48,7 +48,7 @@ record UserSecret(
       present =
           new UserSecret(
               Secrets.random(),
-              newKey(),
+              Secrets.randomApiKey(),
               spec.rotation(),
               secret == null ? "" : present.apiKey,
               now.truncatedTo(ChronoUnit.SECONDS));
@@ -56,10 +56,6 @@ record UserSecret(
     return now.isBefore(present.rotatedAt.plus(Durations.parse(spec.rotationGrace())))
         ? present
         : new UserSecret(present.password, present.apiKey, present.rotation, "", present.rotatedAt);
-  }
-
-  private static String newKey() {
-    return "rftkv_" + Secrets.random();
   }
 
   /** Returns whether the operator made the Secret for a user of this name. */

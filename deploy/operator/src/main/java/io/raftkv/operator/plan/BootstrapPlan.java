@@ -153,7 +153,8 @@ final class BootstrapPlan {
             retired,
             null,
             new OperatorState.Proven(input.fingerprint(), input.spec()),
-            state.backupTrigger());
+            state.backupTrigger(),
+            state.auth());
     return new Step(
         new Step.Promote(next.number(), promoted),
         reason,

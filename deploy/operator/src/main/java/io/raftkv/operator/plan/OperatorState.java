@@ -3,6 +3,7 @@ package io.raftkv.operator.plan;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.raftkv.operator.api.ClusterSpec;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param departure the serving node whose data are being given up; null if there is none
  * @param proven the last spec with which all serving nodes were healthy
  * @param backupTrigger the last value of {@code backup.trigger} that has got its backup
+ * @param auth whether the cluster has access control if the spec leaves {@code auth.enabled} out;
+ *     null if that is not known yet
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record OperatorState(
@@ -24,10 +27,11 @@ public record OperatorState(
     List<Retired> retired,
     @Nullable Decommission departure,
     @Nullable Proven proven,
-    String backupTrigger) {
+    String backupTrigger,
+    @Nullable Boolean auth) {
   /** The state of a new cluster. */
   public static final OperatorState EMPTY =
-      new OperatorState(null, null, List.of(), null, null, "");
+      new OperatorState(null, null, List.of(), null, null, "", null);
 
   /**
    * One Raft cluster with its own history. A restore begins the next timeline.
@@ -80,19 +84,52 @@ public record OperatorState(
   public record Proven(PodFingerprint shape, ClusterSpec spec) {}
 
   /** Returns whether the spec asks for other data than those that are served. */
-  boolean lacksDataOf(ClusterSpec spec) {
-    String request = spec.restore().request();
-    return serving == null || (!request.isEmpty() && !request.equals(serving.request()));
+  public boolean lacksDataOf(ClusterSpec spec) {
+    return serving == null || !spec.restore().isDoneBy(serving.request());
   }
 
   /**
-   * Returns the problem of a spec that leaves out a protection which the data have; otherwise null.
-   * A forgotten field must not open the store, also not in a resource that was created anew.
+   * Returns the state that knows what a missing {@code auth.enabled} means. It means true, except
+   * for an existing cluster that has never been seen with access control.
+   *
+   * @param pods the fingerprints of the nodes' pods
+   */
+  public OperatorState decidingAuth(Collection<PodFingerprint> pods) {
+    Boolean decided = auth;
+    if (serving == null || (proven != null && proven.shape().hasAuth())) {
+      decided = true;
+    } else if (auth == null && (proven != null || !pods.isEmpty())) {
+      decided = pods.stream().anyMatch(PodFingerprint::hasAuth);
+    }
+    return new OperatorState(serving, next, retired, departure, proven, backupTrigger, decided);
+  }
+
+  /**
+   * Returns the spec with the value of {@code auth.enabled} that it leaves out. The field stays
+   * missing if the value is unknown, or if the spec has also lost the name of the user's Secret.
+   */
+  public ClusterSpec complete(ClusterSpec spec) {
+    if (auth == null || spec.auth().enabled() != null) {
+      return spec;
+    }
+    return auth && proven != null && !proven.spec().auth().existingSecret().isEmpty()
+        ? spec
+        : spec.withAuth(auth);
+  }
+
+  /**
+   * Returns the problem of a {@linkplain #complete completed} spec that leaves out a protection
+   * which the data may have; otherwise null. A forgotten field must not open the store, also not in
+   * a resource that was created anew.
    */
   public @Nullable Problem omittedProtection(ClusterSpec spec) {
+    if (spec.auth().enabled() == null && auth == null) {
+      return Problem.Kind.SPEC.because(
+          "the operator cannot tell whether the data in the claims had access control; set spec.auth.enabled to true or false");
+    }
     List<String> omitted = new ArrayList<>();
-    if (proven != null && proven.spec().auth().applies() && spec.auth().enabled() == null) {
-      omitted.add("spec.auth.enabled");
+    if (spec.auth().enabled() == null) {
+      omitted.add("spec.auth.enabled with its existingSecret");
     }
     if (proven != null && proven.spec().tls().applies() && spec.tls().enabled() == null) {
       omitted.add("spec.tls.enabled");
@@ -106,27 +143,27 @@ public record OperatorState(
   }
 
   OperatorState withServing(Timeline timeline) {
-    return new OperatorState(timeline, next, retired, departure, proven, backupTrigger);
+    return new OperatorState(timeline, next, retired, departure, proven, backupTrigger, auth);
   }
 
   OperatorState withNext(@Nullable Timeline timeline) {
-    return new OperatorState(serving, timeline, retired, departure, proven, backupTrigger);
+    return new OperatorState(serving, timeline, retired, departure, proven, backupTrigger, auth);
   }
 
   OperatorState withRetired(List<Retired> timelines) {
-    return new OperatorState(serving, next, timelines, departure, proven, backupTrigger);
+    return new OperatorState(serving, next, timelines, departure, proven, backupTrigger, auth);
   }
 
   OperatorState withDeparture(@Nullable Decommission leaving) {
-    return new OperatorState(serving, next, retired, leaving, proven, backupTrigger);
+    return new OperatorState(serving, next, retired, leaving, proven, backupTrigger, auth);
   }
 
   OperatorState withProven(@Nullable Proven working) {
-    return new OperatorState(serving, next, retired, departure, working, backupTrigger);
+    return new OperatorState(serving, next, retired, departure, working, backupTrigger, auth);
   }
 
   /** Returns the state after the backup for this trigger was taken. */
   public OperatorState withBackupTrigger(String trigger) {
-    return new OperatorState(serving, next, retired, departure, proven, trigger);
+    return new OperatorState(serving, next, retired, departure, proven, trigger, auth);
   }
 }

@@ -10,12 +10,17 @@ import io.raftkv.operator.api.ClusterSpec;
  */
 public record PodFingerprint(String revision, String mode) {
   /** The end of the mode of a node that has users. */
-  public static final String AUTH = "+auth";
+  private static final String AUTH = "+auth";
 
   /** Returns the mode of the nodes of a spec. */
-  public static String mode(ClusterSpec spec) {
+  public static String mode(ClusterSpec spec, Transport transport) {
     String auth = spec.auth().allowAnonymous() ? "+anonymous" + AUTH : AUTH;
-    return Transport.of(spec).word + (spec.auth().applies() ? auth : "");
+    return transport.word + (spec.auth().applies() ? auth : "");
+  }
+
+  /** Returns whether the node has users. */
+  public boolean hasAuth() {
+    return mode.endsWith(AUTH);
   }
 
   /** Returns the fingerprint of the same pod with the setting that resets the admin's password. */

@@ -173,9 +173,11 @@ final class RolloutPlan {
                 + " with version "
                 + input.spec().version()
                 + " and the present settings"
-                + (Transport.of(input.spec()) == Transport.BOTH
-                    ? ", accepting both TLS and plain connections"
-                    : ""));
+                + switch (Transport.of(wanted.mode())) {
+                  case TLS_OR_PLAIN -> ", accepting both TLS and plain connections";
+                  case TOKEN_OR_PLAIN -> ", accepting both encrypted and plain links between nodes";
+                  case PLAIN, TOKEN, TLS -> "";
+                });
   }
 
   /**

@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.EnvVarBuilder;
 import io.raftkv.operator.api.ClusterSpec;
 import io.raftkv.operator.api.Durations;
+import io.raftkv.operator.plan.Transport;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -121,11 +122,38 @@ public final class Environment {
   }
 
   /**
+   * Returns the variables of a server that are no part of the pods' template, where a newer
+   * operator would restart all pods for them. The pod's mode tells when they change.
+   */
+  static List<EnvVar> ofMode(ObjectNames names, ClusterSpec spec, Transport transport) {
+    List<EnvVar> variables = new ArrayList<>();
+    if (!spec.auth().applies()) {
+      variables.add(setting("auth.enabled", "false"));
+    } else if (spec.setting("auth.admin_key").isEmpty()) {
+      EnvVar key = secret("auth.admin_key", names.authSecret(spec), "admin_key");
+      key.getValueFrom().getSecretKeyRef().setOptional(true);
+      variables.add(key);
+    }
+    if (!spec.tls().applies()) {
+      variables.add(setting("tls.enabled", "false"));
+    }
+    if (transport == Transport.PLAIN && spec.setting(Transport.PEER_ENABLED).isEmpty()) {
+      variables.add(setting(Transport.PEER_ENABLED, "false"));
+    }
+    if (transport == Transport.TOKEN_OR_PLAIN) {
+      variables.add(setting(Transport.PEER_ALLOW_PLAIN, "true"));
+      spec.setting(Transport.PEER_ENABLED) // the user's value is for the stage after this one
+          .ifPresent(_ -> variables.add(setting(Transport.PEER_ENABLED, "auto")));
+    }
+    return variables;
+  }
+
+  /**
    * Returns the name of the Secret from which these variables take the admin's password, if any.
    */
   static Stream<String> passwordSecret(List<EnvVar> variables) {
     return variables.stream()
-        .filter(variable -> variable.getName().equals(variable("auth.admin_password")))
+        .filter(variable -> variable.getName().equals(ClusterSpec.variable("auth.admin_password")))
         .map(EnvVar::getValueFrom)
         .filter(source -> source != null && source.getSecretKeyRef() != null)
         .map(source -> source.getSecretKeyRef().getName());
@@ -142,7 +170,7 @@ public final class Environment {
   }
 
   static EnvVar setting(String path, String value) {
-    return new EnvVar(variable(path), literal(value), null);
+    return new EnvVar(ClusterSpec.variable(path), literal(value), null);
   }
 
   /** Returns the text so that Kubernetes expands no variables in it. */
@@ -152,14 +180,10 @@ public final class Environment {
 
   private static EnvVar secret(String path, String secret, String key) {
     return new EnvVarBuilder()
-        .withName(variable(path))
+        .withName(ClusterSpec.variable(path))
         .withNewValueFrom()
         .withNewSecretKeyRef(key, secret, null)
         .endValueFrom()
         .build();
-  }
-
-  private static String variable(String path) {
-    return PREFIX + path.replace(".", "__").toUpperCase(Locale.ROOT);
   }
 }

@@ -64,22 +64,27 @@ public record Pods(ObjectNames names, ClusterSpec spec) {
    *
    * @param secrets a text that changes with the Secrets that a server reads only at its start
    */
-  public PodFingerprint podFingerprint(String secrets) {
+  public PodFingerprint podFingerprint(Transport transport, String secrets) {
     return new PodFingerprint(
-        Digests.of(SERIALIZATION.asJson(template(0)) + secrets), PodFingerprint.mode(spec));
+        Digests.of(SERIALIZATION.asJson(template(0)) + secrets),
+        PodFingerprint.mode(spec, transport));
+  }
+
+  /** Returns the fingerprint with which a node's pod was made. */
+  public static PodFingerprint fingerprint(Pod pod) {
+    return new PodFingerprint(
+        pod.getMetadata().getLabels().getOrDefault(ObjectNames.REVISION, ""),
+        pod.getMetadata().getAnnotations().getOrDefault(ObjectNames.MODE, ""));
   }
 
   /** Returns the connections that the pod's server accepts. */
   public static Transport transport(Pod pod) {
-    return Transport.of(pod.getMetadata().getAnnotations().getOrDefault(ObjectNames.MODE, ""));
+    return Transport.of(fingerprint(pod).mode());
   }
 
   /** Returns whether the pod's server has users. */
   public static boolean hasAuth(Pod pod) {
-    return pod.getMetadata()
-        .getAnnotations()
-        .getOrDefault(ObjectNames.MODE, "")
-        .endsWith(PodFingerprint.AUTH);
+    return fingerprint(pod).hasAuth();
   }
 
   /** Returns the names of the Secrets from which the pods have their certificates. */
@@ -108,7 +113,7 @@ public record Pods(ObjectNames names, ClusterSpec spec) {
   public boolean needTls(Collection<Pod> serving) {
     List<Transport> transports = serving.stream().map(Pods::transport).toList();
     return spec.tls().applies()
-        ? !transports.contains(Transport.PLAIN)
+        ? transports.stream().allMatch(Transport::hasTls)
         : transports.contains(Transport.TLS);
   }
 
@@ -139,12 +144,9 @@ public record Pods(ObjectNames names, ClusterSpec spec) {
     variables.add(Environment.setting("raft.node_id", node));
     variables.add(Environment.setting("raft.raft_addr", raftAddress(node)));
     variables.add(Environment.setting("raft.join_addr", String.join(",", others)));
-    // A member refuses to lose these by omission. In the template they would restart all pods.
-    if (!spec.auth().applies()) {
-      variables.add(Environment.setting("auth.enabled", "false"));
-    }
-    if (!spec.tls().applies()) {
-      variables.add(Environment.setting("tls.enabled", "false"));
+    for (EnvVar ofMode : Environment.ofMode(names, spec, Transport.of(fingerprint.mode()))) {
+      variables.removeIf(variable -> variable.getName().equals(ofMode.getName()));
+      variables.add(ofMode);
     }
     return pod;
   }
@@ -268,7 +270,7 @@ public record Pods(ObjectNames names, ClusterSpec spec) {
 
   /** Returns the URLs of another node. While TLS is switched, it may accept only one of them. */
   private Stream<String> joinUrls(String host) {
-    return Transport.of(spec) == Transport.BOTH
+    return Transport.of(spec) == Transport.TLS_OR_PLAIN
         ? Stream.of(ObjectNames.url(true, host), ObjectNames.url(false, host))
         : Stream.of(ObjectNames.url(spec.tls().applies(), host));
   }

@@ -47,7 +47,8 @@ final class StatusBuilderTest {
             List.of(),
             decommission,
             null,
-            "");
+            "",
+            null);
     PlannerInput input =
         new PlannerInput(
             Specs.cluster(spec),
@@ -89,10 +90,9 @@ final class StatusBuilderTest {
   }
 
   @Test
-  void saysHowToAskForAReplacementIfTheSpecHasTheFormerDefault() {
-    isMember = true;
-    assertFalse(degraded(20, true, Problem.Kind.UNREACHABLE).contains("replaceAfter"));
+  void theFormerDefaultOfReplaceAfterIsReportedBeforeAMachineFails() {
     spec = "replaceAfter: 10m";
-    assertTrue(degraded(20, true, Problem.Kind.UNREACHABLE).contains("set it to 600s"));
+    assertTrue(
+        degraded(0, true, Problem.Kind.STARTING).matches("InvalidSpec: .*write 600s.*or 0s.*"));
   }
 }

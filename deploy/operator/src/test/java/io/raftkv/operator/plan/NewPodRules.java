@@ -1,14 +1,24 @@
 package io.raftkv.operator.plan;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 
 /** The rules of the model {@link World} for a new pod of the serving timeline. */
 final class NewPodRules {
   private NewPodRules() {}
+
+  private static List<String> links(Transport transport) {
+    return switch (transport) {
+      case PLAIN -> List.of("plain");
+      case TOKEN -> List.of("token");
+      case TOKEN_OR_PLAIN -> List.of("token", "plain");
+      case TLS -> List.of("certificate");
+      case TLS_OR_PLAIN -> List.of("certificate", "token", "plain");
+    };
+  }
 
   static void check(World world, World.Server created, PlannerInput input) {
     List<PodFingerprint> active =
@@ -29,11 +39,10 @@ final class NewPodRules {
         "a bad version must stop at one node");
     if (hasProven || !input.wantsNewTimeline()) {
       Transport own = Transport.of(Objects.requireNonNull(created.fingerprint).mode());
-      Transport opposite = own == Transport.TLS ? Transport.PLAIN : Transport.TLS;
-      assertFalse(
-          own != Transport.BOTH
-              && active.stream()
-                  .anyMatch(fingerprint -> Transport.of(fingerprint.mode()) == opposite),
+      assertTrue(
+          active.stream()
+              .allMatch(
+                  other -> !Collections.disjoint(links(own), links(Transport.of(other.mode())))),
           "the new pod cannot connect to another one");
     }
   }

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
@@ -217,7 +218,7 @@ final class PlannerTest {
     world.edit("{version: bad, replaceAfter: 1m}");
     assertActions(world, "");
     // A state that was rebuilt from the claims has no proven spec.
-    world.state = new OperatorState(world.state.serving(), null, List.of(), null, null, "");
+    world.state = new OperatorState(world.state.serving(), null, List.of(), null, null, "", null);
     world.edit("{version: bad, replaceAfter: 1m}");
     assertActions(world, "");
   }
@@ -226,7 +227,7 @@ final class PlannerTest {
   void replacesARemovedMemberWhateverSpecItRuns() {
     World world = formed(3);
     world.serving().members.remove("t1-2");
-    world.server("t1-2").fingerprint = new PodFingerprint("v2", "http");
+    world.server("t1-2").fingerprint = new PodFingerprint("v2", "http+token");
     assertRests(world.edit("version: v2"));
     assertEquals(List.of("discard t1-2"), losses(world));
   }
@@ -324,6 +325,25 @@ final class PlannerTest {
     assertActions(world, "discard t1-0");
     assertRests(world.edit("{replicas: 1, version: v0}"));
     assertActions(world, "");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "from: /a, store: aaaaaaaa, trigger: t|1",
+        "from: /a, store: aaaaaaaa, toRevision: 7|1",
+        "from: /a|1",
+        "from: /a, store: aaaaaaaa, toRevision: 71, trigger: t|2",
+        "from: /a, store: bbbbbbbb|2",
+        "from: /a, trigger: u|2",
+        "from: /|2"
+      })
+  void onlyANewValueRestoresAgain(String fields, int timeline) {
+    World world = new World(1, "restore: {from: /a, store: aaaaaaaa, toRevision: 7, trigger: t}");
+    assertRests(world.run());
+    assertRests(world.edit("restore: {" + fields + "}"));
+    assertEquals(timeline, world.servingNumber());
   }
 
   @Test

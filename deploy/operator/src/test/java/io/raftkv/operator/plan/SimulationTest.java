@@ -63,7 +63,7 @@ final class SimulationTest {
                 spec(
                     random,
                     shards,
-                    List.of("v1", "v2", "v3", World.BAD),
+                    List.of("1.3.0", "v1", "v2", "v3", World.BAD),
                     List.of("", "", "", "/a", "/b", "/bad")));
       }
       if (random.nextInt(15) == 0) {
@@ -99,7 +99,7 @@ final class SimulationTest {
     expected.forEach(
         name ->
             assertEquals(
-                new PodFingerprint("v4", PodFingerprint.mode(world.spec)),
+                World.fingerprint(world.spec, Transport.of(world.spec)),
                 world.server(name).fingerprint));
   }
 

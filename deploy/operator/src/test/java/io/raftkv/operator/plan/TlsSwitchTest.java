@@ -2,7 +2,6 @@ package io.raftkv.operator.plan;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.raftkv.operator.api.Specs;
 import java.util.ArrayList;
@@ -17,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class TlsSwitchTest {
   private static final String ON = "tls: {enabled: true}";
   private static final String OFF = "tls: {enabled: false}";
+  private static final String OLD = "version: 1.3.0";
 
   private static World formed(String fields) {
     World world = new World(1, fields);
@@ -42,12 +42,20 @@ final class TlsSwitchTest {
       delimiter = '|',
       value = {
         OFF + "|" + ON + "|https+plain https",
-        ON + "|" + OFF + "|https+plain http",
+        ON + "|" + OFF + "|https+plain http+token+plain http+token",
         OFF + "|tls: {enabled: true, allowPlain: true}|https+plain",
         "tls: {enabled: true, allowPlain: true}|" + ON + "|https",
-        OFF + "|auth: {enabled: true}|http+auth",
-        OFF + "|auth: {enabled: true, allowAnonymous: true}|http+anonymous+auth",
-        OFF + "|{auth: {enabled: true}, " + ON + "}|https+plain+auth https+auth"
+        OFF + "|auth: {enabled: true}|http+token+auth",
+        OFF + "|auth: {enabled: true, allowAnonymous: true}|http+token+anonymous+auth",
+        OLD + "|{" + OLD + ", auth: {enabled: true}, " + ON + "}|https+plain+auth https+auth",
+        OLD + "|version: 1.3.1|http",
+        OLD + "|version: 2.0.0|http+token+plain http+token",
+        OLD + "|version: stable|http+token+plain http+token",
+        OLD + "|{version: 2.0.0, config: {tls.peer_enabled: false}}|http",
+        OLD + "|{version: 2.0.0, config: {tls.peer_allow_plain: true}}|http+token+plain",
+        "{" + OLD + ", " + ON + "}|{version: 2.0.0, " + ON + "}|https",
+        "config: {tls.peer_enabled: false}|" + OFF + "|http+token+plain http+token",
+        OFF + "|config: {tls.peer_enabled: false}|http+token+plain http"
       })
   void eachRoundRestartsEachNodeOnce(String from, String to, String rounds) {
     World world = formed(from);
@@ -59,30 +67,34 @@ final class TlsSwitchTest {
     assertInstanceOf(Step.Idle.class, world.step().action());
   }
 
+  /** The operator of 1.3.0 gave each cluster without TLS the mode http. */
   @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      value = {
-        ON + "|replicas: 3|spec.tls.enabled,",
-        "auth: {enabled: true}|" + OFF + "|spec.auth.enabled,",
-        "{auth: {enabled: true}, " + ON + "}|replicas: 3|spec.auth.enabled and spec.tls.enabled,"
-      })
-  void aProtectionIsNotGivenUpByOmission(String from, String to, String omitted) {
-    OperatorState state = formed(from).state;
-    String message = Objects.requireNonNull(state.omittedProtection(Specs.cluster(to))).message();
-    assertEquals("the spec leaves out " + omitted, message.substring(0, message.indexOf(',') + 1));
-    assertNull(state.omittedProtection(Specs.cluster("{auth: {enabled: false}, " + OFF + "}")));
-    assertNull(formed(OFF).state.omittedProtection(Specs.cluster(to)));
+  @CsvSource({"1.3.0, 0", "v1.3.0-own, 0", "stable, 0", "2.0.0, 6"})
+  void aNewOperatorRestartsOnlyNodesThatCanEncryptTheirLinks(String version, int restarts) {
+    World world = formed("version: " + version);
+    PodFingerprint earlier = new PodFingerprint(version, "http");
+    world.servers.values().forEach(server -> server.fingerprint = earlier);
+    world.state = world.state.withProven(new OperatorState.Proven(earlier, world.spec));
+    assertEquals(restarts, started(world, "version: " + version, 99).size());
+    assertInstanceOf(Step.Idle.class, world.step().action());
   }
 
   @Test
   void aSwitchIsTakenBackFromEitherRound() {
-    World world = formed(OFF);
-    assertEquals(List.of("https+plain", "https+plain"), started(world, ON, 2));
-    assertEquals(List.of("http", "http"), started(world, OFF, 99));
-    assertEquals("https", started(world, ON, 4).getLast());
-    List<String> back = started(world, OFF, 99);
+    World world = formed(OLD);
+    String on = "{" + OLD + ", " + ON + "}";
+    assertEquals(List.of("https+plain", "https+plain"), started(world, on, 2));
+    assertEquals(List.of("http", "http"), started(world, OLD, 99));
+    assertEquals("https", started(world, on, 4).getLast());
+    List<String> back = started(world, OLD, 99);
     assertEquals(List.of("http", "http", "http"), back.subList(back.size() - 3, back.size()));
+  }
+
+  @Test
+  void anUpgradeIsTakenBackBeforeItsLastNode() {
+    World world = formed(OLD);
+    assertEquals(2, started(world, "version: 2.0.0", 2).size());
+    assertEquals(List.of("http", "http"), started(world, OLD, 99));
   }
 
   @Test

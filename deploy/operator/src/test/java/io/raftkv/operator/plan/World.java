@@ -106,8 +106,8 @@ final class World {
     return raft(servingNumber());
   }
 
-  private static PodFingerprint fingerprint(ClusterSpec of) {
-    return new PodFingerprint(of.version(), PodFingerprint.mode(of));
+  static PodFingerprint fingerprint(ClusterSpec of, Transport transport) {
+    return new PodFingerprint(of.version(), PodFingerprint.mode(of, transport));
   }
 
   boolean isQuorum(Set<String> group, Predicate<Server> counts) {
@@ -199,9 +199,16 @@ final class World {
                 false,
                 checked.contains(BAD) ? null : checked,
                 null);
-    ClusterSpec next = TlsSwitch.nextSpec(spec, state, timelines);
+    TlsSwitch.Stage next = TlsSwitch.next(spec, state, timelines);
     return new PlannerInput(
-        next, fingerprint(next), blocker, state, timelines, check, now, this::elapsed);
+        next.spec(),
+        fingerprint(next.spec(), next.transport()),
+        blocker,
+        state,
+        timelines,
+        check,
+        now,
+        this::elapsed);
   }
 
   /** Sets the wall clock forward, although no time passes. */

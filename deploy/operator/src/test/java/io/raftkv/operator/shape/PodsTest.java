@@ -15,6 +15,7 @@ import io.raftkv.operator.api.ClusterSpec;
 import io.raftkv.operator.api.Specs;
 import io.raftkv.operator.plan.OperatorState;
 import io.raftkv.operator.plan.PodFingerprint;
+import io.raftkv.operator.plan.Transport;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -35,8 +36,12 @@ final class PodsTest {
     return new Pods(NAMES, Specs.cluster(fields));
   }
 
+  private static PodFingerprint fingerprint(String fields) {
+    return pods(fields).podFingerprint(Transport.of(Specs.cluster(fields)), "");
+  }
+
   private static Pod initialMember(String fields) {
-    return pods(fields).initialMember(RESTORED, 1, pods(fields).podFingerprint(""));
+    return pods(fields).initialMember(RESTORED, 1, fingerprint(fields));
   }
 
   private static Map<String, String> variables(Container container) {
@@ -64,7 +69,7 @@ final class PodsTest {
   }
 
   private static Pod member(String fields) {
-    return pods(fields).member(RESTORED, 1, pods(fields).podFingerprint(""));
+    return pods(fields).member(RESTORED, 1, fingerprint(fields));
   }
 
   @Test
@@ -195,7 +200,7 @@ final class PodsTest {
         "service: {type: NodePort}"
       })
   void someChangesRestartNoNode(String fields) {
-    assertEquals(pods("").podFingerprint(""), pods(fields).podFingerprint(""));
+    assertEquals(fingerprint(""), fingerprint(fields));
   }
 
   @ParameterizedTest
@@ -209,8 +214,7 @@ final class PodsTest {
         "antiAffinity: preferred"
       })
   void otherChangesRestartTheNodes(String fields) {
-    assertNotEquals(
-        pods("").podFingerprint("").revision(), pods(fields).podFingerprint("").revision());
+    assertNotEquals(fingerprint("").revision(), fingerprint(fields).revision());
   }
 
   @ParameterizedTest
@@ -310,6 +314,32 @@ final class PodsTest {
       assertNotEquals(
           stored.request(), Specs.cluster(fields.formatted(moment)).restore().request());
     }
+  }
+
+  /** Another fingerprint would restart every cluster when the operator is upgraded. */
+  @Test
+  void aClusterOfTheLastReleaseKeepsItsFingerprint() {
+    assertEquals(new PodFingerprint("07ff010cd656e9c0", "http"), fingerprint("version: 1.3.0"));
+    assertEquals(
+        new PodFingerprint("2b76ecd8f292b936", "https+auth"),
+        fingerprint("{version: 1.3.0, auth: {enabled: true}, tls: {enabled: true}}"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "''|http|false|",
+        "''|http+token+plain||true",
+        "''|http+token||",
+        "config: {tls.peer_enabled: false}|http|false|",
+        "config: {tls.peer_enabled: false}|http+token+plain|auto|true",
+        "config: {tls.peer_allow_plain: false}|http+token+plain||true"
+      })
+  void theModeDecidesAboutTheLinks(String fields, String mode, String enabled, String plain) {
+    Pod pod = pods(fields).member(RESTORED, 1, new PodFingerprint("a", mode));
+    assertEquals(enabled, variables(pod).get("RAFTKV_TLS__PEER_ENABLED"));
+    assertEquals(plain, variables(pod).get("RAFTKV_TLS__PEER_ALLOW_PLAIN"));
   }
 
   @Test

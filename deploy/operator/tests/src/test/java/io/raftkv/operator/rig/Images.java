@@ -1,5 +1,6 @@
 package io.raftkv.operator.rig;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The stand-in for an image registry. An image is a built distribution with the settings of its
  * Dockerfile in deploy/docker. All tags of an image have the same contents, and so report the same
- * version.
+ * version, except the server's {@link Rig#LAST_VERSION}.
  */
 final class Images {
   static final Path SERVER = Path.of(System.getProperty("raftkv.server.dist"));
@@ -33,24 +34,36 @@ final class Images {
       List<String> entrypoint,
       Map<String, String> environment) {}
 
+  private static volatile @Nullable Path lastRelease;
+
   private Images() {}
 
   /** Returns the image with a name such as raftkv:1.0.0, or null if there is none. */
   static @Nullable Image pull(String name) {
+    if (name.equals("raftkv:" + Rig.LAST_VERSION)) {
+      return lastRelease == null ? null : server(lastRelease);
+    }
     String[] parts = name.split(":", 2);
     if (parts.length < 2 || !TAGS.contains(parts[1])) {
       return null;
     }
     return switch (parts[0]) {
-      case "raftkv" -> server();
+      case "raftkv" -> server(SERVER);
       case "raftkv-operator" -> operator();
       default -> null;
     };
   }
 
-  private static Image server() {
+  /** Makes the server of {@link Rig#LAST_VERSION} available, and builds it if no cache has it. */
+  static void pushLastRelease() throws IOException {
+    String script = Rig.ROOT.resolve("architecture-tests/earlier-build.sh").toString();
+    ProcessBuilder build = new ProcessBuilder(script, Rig.LAST_COMMIT).redirectErrorStream(true);
+    lastRelease = Path.of(Programs.run(build, "").lines().toList().getLast());
+  }
+
+  private static Image server(Path distribution) {
     return new Image(
-        SERVER,
+        distribution,
         "/opt/raftkv",
         "/data",
         List.of("/opt/raftkv/bin/kvstore"),

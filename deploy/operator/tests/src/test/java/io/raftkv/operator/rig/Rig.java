@@ -36,8 +36,13 @@ public final class Rig implements BeforeAllCallback, AfterTestExecutionCallback,
   /** A tag of both images, and the chart's default. */
   public static final String VERSION = "2.0.0";
 
-  /** The only other tag that can be pulled. */
+  /** Another tag of both images. */
   public static final String NEXT_VERSION = "2.0.1";
+
+  /** The tag of the last release's server, which can be pulled after {@link #lastRelease}. */
+  public static final String LAST_VERSION = "1.3.0";
+
+  static final String LAST_COMMIT = "6272aeb25";
 
   /** The default storage class, whose volumes can grow. */
   public static final String GROWING_CLASS = "growing";
@@ -150,6 +155,16 @@ public final class Rig implements BeforeAllCallback, AfterTestExecutionCallback,
   /** Installs or upgrades a release of the chart, with values in YAML. */
   public void installChart(String namespace, String release, String values) throws IOException {
     helm(values, "upgrade", "--install", release, CHART.toString(), "-n", namespace, "-f", "-");
+  }
+
+  /** Makes the last release's image available, and returns the folder of its chart. */
+  public Path lastRelease() throws IOException {
+    Images.pushLastRelease();
+    Path chart = Files.createDirectories(parts().folder.resolve("last-chart"));
+    shell(
+        "git -c safe.directory='*' archive %s:deploy/kubernetes/raftkv | tar -x -C '%s'"
+            .formatted(LAST_COMMIT, chart));
+    return chart;
   }
 
   /** Runs Helm against this cluster, with this text as its input. */

@@ -132,6 +132,11 @@ record Cluster(Rig rig, String namespace) {
     return new StoreClient(rig, url, cas, credential);
   }
 
+  /** Returns a client with the API key that the operator has generated for the admin. */
+  StoreClient connectWithKey() {
+    return connect(Objects.requireNonNull(secret(NAME + "-auth").get("admin_key")));
+  }
+
   /** Returns a client that has logged in as the admin. A restore ends its token. */
   StoreClient connectAsAdmin() throws IOException {
     String password = Objects.requireNonNull(secret(NAME + "-auth").get("admin_password"));

@@ -90,7 +90,6 @@ final class OperatorIT {
         """
         replicas: 3
         tls: {enabled: true}
-        auth: {enabled: true}
         encryption: {existingSecret: keys}
         users: [{name: app, role: write}]
         backup: {existingClaim: backups, schedule: 1h}
@@ -98,10 +97,12 @@ final class OperatorIT {
         """);
     Await.until(Rig.TIMEOUT, "the first pod", () -> !CLUSTER.pods().isEmpty());
     OPERATOR.kill();
-    CLUSTER.awaitSettled(3);
+    assertEquals("store-auth", CLUSTER.awaitSettled(3).path("adminSecret").asText());
     new Resource(RIG, "RaftKVUser", CLUSTER.namespace(), "store-app")
         .await("a ready user", status -> Resource.is(status, "Ready", true));
-    try (StoreClient anonymous = CLUSTER.connect("")) {
+    try (StoreClient anonymous = CLUSTER.connect("");
+        StoreClient admin = CLUSTER.connectWithKey()) {
+      assertEquals(200, admin.sendUntilAvailable("GET", "/auth/users", "").statusCode());
       assertEquals(401, anonymous.sendUntilAvailable("GET", "/keys/precious", "").statusCode());
     }
     Map<String, String> user = CLUSTER.secret("store-app");

@@ -31,8 +31,8 @@ final class OperatorRecoveryIT extends Scenarios {
             + AGE_PUBLIC
             + "}");
     cluster.awaitSettled(4);
-    try (StoreClient client = cluster.connect("");
-        SteadyClient steady = new SteadyClient(cluster.connect(""))) {
+    try (StoreClient client = cluster.connectWithKey();
+        SteadyClient steady = new SteadyClient(cluster.connectWithKey())) {
       for (String prefix : List.of("steady-", "other-")) {
         client.json("POST", "/cluster/shards", "{\"prefix\":\"" + prefix + "\"}");
         Await.until(
@@ -124,8 +124,8 @@ final class OperatorRecoveryIT extends Scenarios {
     cluster.create("replicas: 3");
     cluster.awaitSettled(3);
     var client = RIG.client();
-    try (StoreClient reader = cluster.connect("");
-        SteadyClient steady = new SteadyClient(cluster.connect(""))) {
+    try (StoreClient reader = cluster.connectWithKey();
+        SteadyClient steady = new SteadyClient(cluster.connectWithKey())) {
       assertEquals(201, reader.sendUntilAvailable("PUT", "/keys/precious", "saved").statusCode());
       List<String> before = claimUids();
       client.configMaps().inNamespace(cluster.namespace()).withName("store-state").delete();
@@ -158,7 +158,7 @@ final class OperatorRecoveryIT extends Scenarios {
         .create(
             "{version: " + Rig.VERSION + ", preStopSeconds: 0, storage: {whenDeleted: Delete}}");
     cluster.awaitSettled(3);
-    try (StoreClient reader = cluster.connect("")) {
+    try (StoreClient reader = cluster.connectWithKey()) {
       assertEquals("saved", reader.sendUntilAvailable("GET", "/keys/precious", "").body());
     }
     cluster.resource().delete();
@@ -170,8 +170,8 @@ final class OperatorRecoveryIT extends Scenarios {
     cluster.create("replaceAfter: 10s");
     String leader = cluster.awaitSettled(3).path("leader").asText();
     List<String> before = claimUids();
-    try (StoreClient reader = cluster.connect("");
-        SteadyClient steady = new SteadyClient(cluster.connect(""))) {
+    try (StoreClient reader = cluster.connectWithKey();
+        SteadyClient steady = new SteadyClient(cluster.connectWithKey())) {
       RIG.faults().loseMachine(cluster.pod(leader));
       cluster.resource().awaitCause("Degraded", true, "NodeUnreachable: " + leader);
       cluster.awaitSettled(3);
@@ -205,8 +205,7 @@ final class OperatorRecoveryIT extends Scenarios {
   void tlsIsSwitchedOnAndOutlivesItsFirstAuthority() throws IOException {
     cluster.create("replicas: 3");
     cluster.awaitSettled(3);
-    cluster.edit(
-        "{auth: {enabled: true}, tls: {enabled: true, validity: 40s, authorityValidity: 75s}}");
+    cluster.edit("tls: {enabled: true, validity: 40s, authorityValidity: 75s}");
     cluster.awaitSettled(3);
     String first = Objects.requireNonNull(cluster.secret("store-tls").get("ca.crt"));
     Await.until(
@@ -284,7 +283,7 @@ final class OperatorRecoveryIT extends Scenarios {
     cluster.resource().awaitCause("Degraded", true, "by the label raftkv.io/timeline");
     claims.withLabel("raftkv.io/timeline", "9").delete();
     cluster.resource().awaitCause("Degraded", true, "store-2 is a member.*cluster remove");
-    try (StoreClient client = cluster.connect("")) {
+    try (StoreClient client = cluster.connectWithKey()) {
       client.json("POST", "/cluster/remove", "{\"node_id\":\"store-2\"}");
     }
     cluster.awaitSettled(2);

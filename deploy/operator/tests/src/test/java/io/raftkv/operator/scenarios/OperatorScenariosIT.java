@@ -27,8 +27,8 @@ final class OperatorScenariosIT extends Scenarios {
     cluster.create("tls: {enabled: true, validity: 60s, renewBefore: 40s}");
     cluster.awaitSettled(3);
     int starts = RIG.starts().size();
-    try (StoreClient client = cluster.connect("");
-        SteadyClient steady = new SteadyClient(cluster.connect(""))) {
+    try (StoreClient client = cluster.connectWithKey();
+        SteadyClient steady = new SteadyClient(cluster.connectWithKey())) {
       String pem = Objects.requireNonNull(cluster.secret("store-tls").get("tls.crt"));
       var first = (X509Certificate) StoreClient.certificates(pem).getFirst();
       Instant end = first.getNotAfter().toInstant();
@@ -47,7 +47,7 @@ final class OperatorScenariosIT extends Scenarios {
   void movesToTheUsersCertificateWhileClientsGoOn() throws IOException {
     cluster.create("tls: {enabled: true}");
     cluster.awaitSettled(3);
-    try (SteadyClient steady = new SteadyClient(cluster.connect(""))) {
+    try (SteadyClient steady = new SteadyClient(cluster.connectWithKey())) {
       int starts = RIG.starts().size();
       cluster.edit("tls: {existingSecret: mine}");
       cluster.resource().awaitCause("Degraded", true, "SecretMissing: .*mine for spec.tls");
@@ -66,11 +66,50 @@ final class OperatorScenariosIT extends Scenarios {
   }
 
   @Test
+  void anOpenClusterOfTheLastReleaseStaysOpenAndEncryptsItsLinks() throws IOException {
+    RIG.lastRelease();
+    cluster
+        .resource()
+        .create(
+            "{version: %s, auth: {enabled: false}, minReadySeconds: 0, preStopSeconds: 1}"
+                .formatted(Rig.LAST_VERSION));
+    cluster.awaitSettled(3);
+    int starts = RIG.starts().size();
+    try (StoreClient reader = cluster.connect("");
+        SteadyClient steady = new SteadyClient(cluster.connect(""))) {
+      // The operator of that release stored no decision about access control.
+      RIG.client()
+          .configMaps()
+          .inNamespace(cluster.namespace())
+          .withName("store-state")
+          .edit(
+              map -> {
+                map.getData().replaceAll((_, text) -> text.replaceFirst(",\"auth\":true}$", "}"));
+                return map;
+              });
+      cluster.edit("auth: null");
+      assertFalse(cluster.awaitSettled(3).has("adminSecret"));
+      assertEquals(starts, RIG.starts().size(), "starts of containers");
+
+      cluster.edit("version: " + Rig.VERSION);
+      cluster.awaitSettled(3);
+      assertEquals(starts + 6, RIG.starts().size(), "two rounds of restarts");
+      assertFalse(cluster.pods().toString().contains("RAFTKV_TLS__PEER_"));
+      steady.assertServed();
+      SteadyClient.assertKept(reader, 1, steady.written());
+      RIG.step(steady.toString());
+    }
+    cluster.setSecret("mine", Map.of("cluster_token", "another"));
+    cluster.edit("auth: {enabled: false, existingSecret: mine}");
+    cluster.resource().awaitCause("Degraded", true, "copy it into the Secret mine");
+  }
+
+  @Test
   void aWrongMasterKeyCostsNoVolume() throws IOException {
     cluster.create("replaceAfter: 1s");
     cluster.awaitSettled(3);
     var claims = cluster.claims().stream().map(claim -> claim.getMetadata().getUid()).toList();
-    try (SteadyClient steady = new SteadyClient(cluster.connect(""))) {
+    try (SteadyClient steady = new SteadyClient(cluster.connectWithKey())) {
       cluster.setMasterKeys("1");
       cluster.edit("encryption: {existingSecret: keys}");
       cluster.awaitSettled(3);
@@ -115,7 +154,7 @@ final class OperatorScenariosIT extends Scenarios {
   void aBadImageStopsOneNodeUntilTheVersionIsSetBack() throws IOException {
     cluster.create("replicas: 3");
     cluster.awaitSettled(3);
-    try (SteadyClient steady = new SteadyClient(cluster.connect(""))) {
+    try (SteadyClient steady = new SteadyClient(cluster.connectWithKey())) {
       cluster.edit("version: 9.9.9");
       JsonNode status =
           cluster.resource().awaitCause("Degraded", true, "ImagePullFailed: .*raftkv:9\\.9\\.9");
@@ -132,8 +171,8 @@ final class OperatorScenariosIT extends Scenarios {
   void aFailedRestoreLeavesTheDataAlone() throws IOException {
     cluster.create("replicas: 1\nbackup: {existingClaim: backups}");
     cluster.awaitSettled(1);
-    try (StoreClient reader = cluster.connect("");
-        SteadyClient steady = new SteadyClient(cluster.connect(""))) {
+    try (StoreClient reader = cluster.connectWithKey();
+        SteadyClient steady = new SteadyClient(cluster.connectWithKey())) {
       cluster.edit("restore: {from: /backups/missing.rkv}");
       JsonNode status =
           cluster.resource().awaitCause("Degraded", true, "RestoreFailed: .*missing\\.rkv");
@@ -149,7 +188,7 @@ final class OperatorScenariosIT extends Scenarios {
   void reportsALostQuorumAndLeavesTheWayOutToARestore() throws IOException {
     cluster.create("backup: {existingClaim: backups}");
     cluster.awaitSettled(3);
-    try (StoreClient client = cluster.connect("")) {
+    try (StoreClient client = cluster.connectWithKey()) {
       assertEquals(201, client.sendUntilAvailable("PUT", "/keys/precious", "saved").statusCode());
       String backup = cluster.takeBackup("now");
       var claims = cluster.claims().stream().map(claim -> claim.getMetadata().getUid()).toList();
@@ -215,12 +254,10 @@ final class OperatorScenariosIT extends Scenarios {
     Await.until(Rig.TIMEOUT, "the end of all pods", () -> cluster.pods().isEmpty());
 
     resource.create("{version: " + Rig.VERSION + ", preStopSeconds: 0, replicas: 1}");
-    resource.awaitCause("Degraded", true, "InvalidSpec: .*spec.auth.enabled and spec.tls.enabled");
+    resource.awaitCause("Degraded", true, "InvalidSpec: .*leaves out spec.tls.enabled,");
 
-    resource.edit("{tls: {enabled: true}, auth: {enabled: true}}");
+    resource.edit("tls: {enabled: true}");
     cluster.awaitSettled(1);
-    resource.edit("auth: null");
-    resource.awaitCause("Degraded", true, "InvalidSpec: .*leaves out spec.auth.enabled,");
     try (StoreClient anonymous = cluster.connect("")) {
       assertEquals(401, anonymous.sendUntilAvailable("GET", "/keys/a", "").statusCode());
     }
@@ -241,7 +278,9 @@ final class OperatorScenariosIT extends Scenarios {
     assertRefused("unknown field", () -> resource.edit("replikas: 5"));
     assertRefused("integer", () -> resource.edit("tolerations: [{tolerationSeconds: soon}]"));
     assertRefused("cannot shrink", () -> resource.edit("storage: {size: 1Gi}"));
-    assertRefused("auth.enabled", () -> resource.edit("users: [{name: ann}]"));
+    assertRefused(
+        "auth.enabled", () -> resource.edit("{auth: {enabled: false}, users: [{name: ann}]}"));
+    assertRefused("write 600s", () -> resource.edit("replaceAfter: 10m"));
     assertRefused("renewBefore", () -> resource.edit("tls: {validity: 1h, renewBefore: 2h}"));
     assertRefused(
         "must be shorter", () -> resource.edit("tls: {validity: 30h, renewBefore: 1d7h}"));
