@@ -1,5 +1,7 @@
 # Three nodes of RaftKV in the namespace raftkv, for those who have no Helm: generated from the chart beside this file.
 # Put your registry before the image's name, then: kubectl apply -f raftkv.yaml
+# The pods wait for the Secret raftkv-auth: docs/deployment.md has the command that creates it.
+# Before you apply this file to a running store, read docs/upgrades.md.
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -22,7 +24,8 @@ spec:
   policyTypes: [Ingress]
   ingress:
     - ports: [{port: 8080}, {port: 9090}, {port: 2379}]
-    - ports: [{port: 7000}]
+    # Only the nodes reach the Raft port. They also join through the HTTP port.
+    - ports: [{port: 7000}, {port: 8080}]
       from:
         - podSelector:
             matchLabels:
@@ -164,6 +167,31 @@ spec:
             - {name: RAFTKV_RAFT__INITIAL_CLUSTER, value: "raftkv-0=raftkv-0.raftkv-peers.raftkv.svc:7000,raftkv-1=raftkv-1.raftkv-peers.raftkv.svc:7000,raftkv-2=raftkv-2.raftkv-peers.raftkv.svc:7000"}
             # New nodes join the cluster through this address, and so do nodes that lost their volume.
             - {name: RAFTKV_RAFT__JOIN_ADDR, value: "http://raftkv.raftkv.svc:8080"}
+            - name: RAFTKV_AUTH__ENABLED
+              value: "true"
+            - name: RAFTKV_AUTH__JWT_SECRET
+              valueFrom:
+                secretKeyRef:
+                  key: jwt_secret
+                  name: raftkv-auth
+            - name: RAFTKV_AUTH__ADMIN_PASSWORD
+              valueFrom:
+                secretKeyRef:
+                  key: admin_password
+                  name: raftkv-auth
+            - name: RAFTKV_AUTH__ADMIN_KEY
+              valueFrom:
+                secretKeyRef:
+                  key: admin_key
+                  name: raftkv-auth
+                  optional: true
+            - name: RAFTKV_RAFT__CLUSTER_TOKEN
+              valueFrom:
+                secretKeyRef:
+                  key: cluster_token
+                  name: raftkv-auth
+            - name: RAFTKV_TLS__PEER_ALLOW_PLAIN
+              value: "false"
             - {name: RAFTKV_ETCD__ADDR, value: ":2379"}
             - {name: RAFTKV_OBSERVABILITY__LOG_FORMAT, value: "json"}
           ports:

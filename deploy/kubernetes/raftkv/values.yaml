@@ -59,24 +59,27 @@ backup:
   existingSecret: ""
 
 auth:
-  # Whether clients need credentials. If unset, they do not, and the chart refuses existingSecret.
+  # Whether clients need credentials. If unset, a new installation gets access control, and a running one stays as it
+  # is. You must set it with existingSecret, and where Helm cannot see the cluster, as with helm template or Argo CD.
   enabled: null
-  # The name of your secret with the keys jwt_secret, admin_password and cluster_token.
+  # The name of your secret with the keys jwt_secret, admin_password, cluster_token and, optionally, admin_key. If
+  # empty, the chart generates the secret NAME-credentials, which stays when the release is uninstalled.
   existingSecret: ""
   # Whether requests without credentials are still served. Set this with enabled on a running release, and remove it
   # once all clients send credentials.
   allowAnonymous: false
 
 tls:
-  # Whether all ports accept only TLS. If unset, they do not, and the chart refuses existingSecret.
+  # Whether all ports accept only TLS. If unset, they do not, and the chart refuses existingSecret. With access control,
+  # the links between the nodes are encrypted in any case.
   enabled: null
   # The name of your secret with tls.crt, tls.key and ca.crt, for example from cert-manager. The certificate must be
   # valid for the nodes, *.NAME-peers.NAMESPACE.svc, and for the clients' address, NAME.NAMESPACE.svc.
   existingSecret: ""
   # Whether clients must also show certificates. This needs enabled: true.
   clientCertificates: false
-  # Whether all ports also accept plain connections. Set this with enabled on a running release, and remove it once all
-  # pods and clients use TLS.
+  # Whether all ports, that of the nodes too, also accept plain connections. Set this with enabled on a running
+  # release, and remove it once all pods and clients have moved.
   allowPlain: false
 
 encryption:
@@ -102,9 +105,12 @@ serviceAccountName: ""
 # With vault.hashicorp.com/agent-inject, Vault Agent gets a token of the service account: see docs/encryption.md.
 podAnnotations: {}
 
-# Lets only the nodes connect to the Raft ports.
 networkPolicy:
+  # Lets only the nodes connect to the Raft ports, and only these clients to the other ports.
   enabled: true
+  # all, namespace for the pods of the release's namespace, or a list as in the field from of a NetworkPolicy. If unset,
+  # a running release keeps its clients. A new one admits all with access control, and its namespace without.
+  clients: null
 
 # Creates a ServiceMonitor for the Prometheus operator.
 serviceMonitor:

@@ -11,7 +11,11 @@ spec:
   policyTypes: [Ingress]
   ingress:
     - ports: [{port: 8080}, {port: 9090}, {port: 2379}]
-    - ports: [{port: 7000}]
+      {{- with include "raftkv.clients" . | fromYamlArray }}
+      from: {{- toYaml . | nindent 8 }}
+      {{- end }}
+    # Only the nodes reach the Raft port. They also join through the HTTP port.
+    - ports: [{port: 7000}, {port: 8080}]
       from:
         - podSelector:
             matchLabels: {{- include "raftkv.selector" . | nindent 14 }}

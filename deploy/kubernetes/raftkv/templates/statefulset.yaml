@@ -22,6 +22,8 @@
 {{- if and .Values.tls.enabled .Values.tls.clientCertificates .Values.tls.allowPlain }}
 {{- fail "with tls.allowPlain a client could connect without a certificate; set tls.clientCertificates when you remove tls.allowPlain" }}
 {{- end }}
+{{- /* A variable that the user sets replaces the chart's, since Kubernetes refuses to apply a name twice. */}}
+{{- $own := include "raftkv.ownVariables" . | fromYaml }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -119,19 +121,10 @@ spec:
             - {name: RAFTKV_RAFT__INITIAL_CLUSTER, value: {{ include "raftkv.initialCluster" . | quote }}}
             # New nodes join the cluster through this address, and so do nodes that lost their volume.
             - {name: RAFTKV_RAFT__JOIN_ADDR, value: "{{ include "raftkv.scheme" . }}://{{ $name }}.{{ .Release.Namespace }}.svc:8080{{ if and .Values.tls.enabled .Values.tls.allowPlain }},http://{{ $name }}.{{ .Release.Namespace }}.svc:8080{{ end }}"}
-            {{- if .Values.auth.enabled }}
-            - {name: RAFTKV_AUTH__ENABLED, value: "true"}
-            - name: RAFTKV_AUTH__JWT_SECRET
-              valueFrom: {secretKeyRef: {name: {{ required "auth.existingSecret is needed where auth.enabled is true" .Values.auth.existingSecret }}, key: jwt_secret}}
-            - name: RAFTKV_AUTH__ADMIN_PASSWORD
-              valueFrom: {secretKeyRef: {name: {{ .Values.auth.existingSecret }}, key: admin_password}}
-            - name: RAFTKV_RAFT__CLUSTER_TOKEN
-              valueFrom: {secretKeyRef: {name: {{ .Values.auth.existingSecret }}, key: cluster_token}}
-            {{- if .Values.auth.allowAnonymous }}
-            - {name: RAFTKV_AUTH__ALLOW_ANONYMOUS, value: "true"}
+            {{- range $variable := include "raftkv.accessVariables" . | fromYamlArray }}
+            {{- if not (hasKey $own $variable.name) }}
+            - {{ toYaml $variable | indent 14 | trim }}
             {{- end }}
-            {{- else if .Values.auth.existingSecret }}
-            - {name: RAFTKV_AUTH__ENABLED, value: "false"}
             {{- end }}
             {{- if .Values.tls.enabled }}
             - {name: RAFTKV_TLS__ENABLED, value: "true"}

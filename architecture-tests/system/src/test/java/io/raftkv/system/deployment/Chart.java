@@ -15,11 +15,13 @@ import io.fabric8.kubernetes.api.model.rbac.Role;
 import io.fabric8.kubernetes.api.model.rbac.RoleBinding;
 import io.fabric8.openshift.api.model.monitoring.v1.ServiceMonitor;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.yaml.snakeyaml.Yaml;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.cfg.MapperConfig;
@@ -30,6 +32,8 @@ import tools.jackson.databind.json.JsonMapper;
 /** The Helm chart, rendered by Helm and read into the types of the Kubernetes API. */
 final class Chart {
   private static final Path FOLDER = Path.of("../../deploy/kubernetes/raftkv").toAbsolutePath();
+
+  private static final Path OFFLINE = copyWithoutLookups();
 
   private static final Map<String, Class<? extends HasMetadata>> KINDS =
       Map.ofEntries(
@@ -63,13 +67,38 @@ final class Chart {
 
   private Chart() {}
 
+  /**
+   * Copies the chart, and lets the copy see no cluster. Unlike {@code helm template}, Helm's
+   * library would send the chart's lookups to whatever cluster the user's kubeconfig names.
+   */
+  private static Path copyWithoutLookups() {
+    try (Stream<Path> files = Files.walk(FOLDER)) {
+      Path copy = Files.createTempDirectory(Path.of("target"), "chart").resolve("raftkv");
+      for (Path file : files.toList()) {
+        Files.copy(file, copy.resolve(FOLDER.relativize(file)));
+        if (Files.isRegularFile(file)
+            && !file.endsWith("_lookup.tpl")
+            && Files.readString(file).contains("lookup ")) {
+          throw new AssertionError(file + " calls lookup");
+        }
+      }
+      Files.writeString(
+          copy.resolve("templates/_lookup.tpl"),
+          "{{ define \"raftkv.lookUp\" }}{visible: false, nodes: [], generated: {}}{{ end }}");
+      return copy.toAbsolutePath();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /** Returns the findings of {@code helm lint}. */
   static List<String> lint() {
-    return new Helm(FOLDER).lint().strict().call().getMessages();
+    return new Helm(OFFLINE).lint().strict().call().getMessages();
   }
 
   /**
-   * Renders the chart for a release with this name, in a namespace with the same name.
+   * Renders the chart for a release with this name, in a namespace with the same name. Helm sees no
+   * cluster, so values without the section auth get the secret raftkv-auth.
    *
    * @param values the user's values, as YAML
    */
@@ -77,13 +106,11 @@ final class Chart {
     Path file = Files.createTempFile("values", ".yaml");
     try {
       Files.writeString(file, values);
-      return new Helm(FOLDER)
-          .template()
-          .withName(release)
-          .withNamespace(release)
-          .withKubeVersion("1.33.0")
-          .withValuesFile(file)
-          .call();
+      var template = new Helm(OFFLINE).template().withName(release).withNamespace(release);
+      if (!values.contains("auth:")) {
+        template.set("auth.enabled", true).set("auth.existingSecret", "raftkv-auth");
+      }
+      return template.withKubeVersion("1.33.0").withValuesFile(file).call();
     } finally {
       Files.delete(file);
     }

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Probe;
@@ -17,6 +18,7 @@ import io.fabric8.kubernetes.api.model.SecurityContext;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeer;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.openshift.api.model.monitoring.v1.Endpoint;
 import io.fabric8.openshift.api.model.monitoring.v1.ServiceMonitor;
@@ -42,6 +44,8 @@ import org.junit.jupiter.api.condition.OS;
 final class KubernetesTest {
   private static final Path PLAIN = Path.of("../../deploy/kubernetes/raftkv.yaml");
 
+  private static final String SECRET = "q7Zk2VxN9bT4mWc8RjL5yHd3GfA6sPuE1oXiK0nBvYe";
+
   private static final String EVERYTHING =
       """
       replicas: 5
@@ -64,6 +68,10 @@ final class KubernetesTest {
       podAnnotations: {team: storage}
       serviceMonitor: {enabled: true, labels: {release: prometheus}, existingSecret: reader}
       """;
+
+  private static final String OPEN = "auth: {enabled: false}\n";
+  private static final String ANONYMOUS =
+      "auth: {enabled: true, existingSecret: a, allowAnonymous: true}\n";
 
   private static List<HasMetadata> usual;
   private static List<HasMetadata> full;
@@ -121,7 +129,7 @@ final class KubernetesTest {
     for (EnvVar variable : container(pod).getEnv()) {
       String value = variable.getValue();
       if (value == null) {
-        value = variable.getValueFrom().getFieldRef() == null ? "S3cret-".repeat(6) : podName;
+        value = variable.getValueFrom().getFieldRef() == null ? SECRET : podName;
       }
       variables.put(variable.getName(), value.replace("$(POD_NAME)", podName));
     }
@@ -157,7 +165,7 @@ final class KubernetesTest {
   @Test
   void aReleaseThatSwitchesServesOldAndNewClients() throws IOException {
     String tls = "tls: {enabled: true, existingSecret: b, allowPlain: true";
-    String values = "auth: {enabled: true, existingSecret: a, allowAnonymous: true}\n" + tls + "}";
+    String values = ANONYMOUS + "networkPolicy: {clients: all}\n" + tls + "}";
     Configuration node =
         settings(pod(Chart.objects(Chart.render("raftkv", values)), "raftkv"), "raftkv-0");
     assertTrue(TransitionSettings.allowsAnonymous(node) && TransitionSettings.allowsPlain(node));
@@ -166,6 +174,79 @@ final class KubernetesTest {
         node.value(Settings.JOIN_ADDR));
     assertThrows(
         RuntimeException.class, () -> Chart.render("raftkv", tls + ", clientCertificates: true}"));
+  }
+
+  /** ChartIT has the cases in which Helm sees the cluster. */
+  @Test
+  void guessesNothingWhereHelmCannotSeeTheCluster() {
+    Map.of(
+            "auth: {}",
+            "Set auth.enabled=true and auth.existingSecret, or auth.enabled=false",
+            "auth: {enabled: true}",
+            "would generate other secrets each time",
+            OPEN,
+            "set networkPolicy.clients",
+            ANONYMOUS,
+            "set networkPolicy.clients",
+            "auth: {}\nconfig: {auth.enabled: true}",
+            "Add raft.cluster_token")
+        .forEach(KubernetesTest::assertRefused);
+  }
+
+  private static void assertRefused(String values, String remedy) {
+    var refusal = assertThrows(RuntimeException.class, () -> Chart.render("db", values));
+    assertTrue(String.valueOf(refusal.getMessage()).contains(remedy), refusal.getMessage());
+  }
+
+  /**
+   * Returns the variables that decide who may come, with their values. Each name must be unique.
+   */
+  private static String access(String values) throws IOException {
+    String manifests = Chart.render("raftkv", values + "\nnetworkPolicy: {clients: all}");
+    return container(pod(Chart.objects(manifests), "raftkv")).getEnv().stream()
+        .filter(variable -> variable.getName().matches(".*(AUTH__ENABLED|PEER_.*|CLUSTER_TOKEN)"))
+        .map(
+            variable ->
+                variable.getName().replaceFirst(".*__", "")
+                    + (variable.getValue() == null ? "" : "=" + variable.getValue()))
+        .collect(Collectors.joining(" "));
+  }
+
+  @Test
+  void theTokenProtectsTheLinksWithAccessControl() throws IOException {
+    String both = "ENABLED=true CLUSTER_TOKEN PEER_ALLOW_PLAIN=true";
+    String plain = "ENABLED=true CLUSTER_TOKEN PEER_ENABLED=false";
+    assertEquals("ENABLED=true CLUSTER_TOKEN PEER_ALLOW_PLAIN=false", access(""));
+    assertEquals(both, access("tls: {allowPlain: true}"));
+    assertEquals(both, access(ANONYMOUS));
+    assertEquals(both, access("config: {tls.peer_allow_plain: true}"));
+    assertEquals(plain, access("config: {tls.peer_enabled: false}"));
+    assertEquals(plain, access("image: {tag: 1.3.0}"));
+    assertEquals("ENABLED=true CLUSTER_TOKEN", access("tls: {enabled: true, existingSecret: a}"));
+    assertEquals("ENABLED=false PEER_ENABLED=false", access(OPEN));
+  }
+
+  private static List<NetworkPolicyPeer> clients(String values) throws IOException {
+    var policy =
+        Chart.only(Chart.objects(Chart.render("raftkv", values)), NetworkPolicy.class, "raftkv");
+    return policy.getSpec().getIngress().getFirst().getFrom();
+  }
+
+  @Test
+  void theNetworkPolicyAdmitsTheClientsThatTheValuesName() throws IOException {
+    String policy = OPEN + "networkPolicy: {clients: %s}";
+    assertEquals(List.of(), clients(""));
+    assertEquals(List.of(), clients(policy.formatted("all")));
+    assertEquals(
+        List.of(new NetworkPolicyPeer(null, null, new LabelSelector())),
+        clients(policy.formatted("namespace")));
+    assertEquals(
+        "10.0.0.0/8",
+        clients(policy.formatted("[{ipBlock: {cidr: 10.0.0.0/8}}]"))
+            .getFirst()
+            .getIpBlock()
+            .getCidr());
+    assertRefused(policy.formatted("[]"), "clients");
   }
 
   @Test
@@ -347,23 +428,23 @@ final class KubernetesTest {
             "auth: {existingSecret: access}", "set auth.enabled",
             "tls: {existingSecret: certificates}", "set tls.enabled",
             "tls: {clientCertificates: true}", "set tls.enabled")
-        .forEach(
-            (values, remedy) -> {
-              var refusal = assertThrows(RuntimeException.class, () -> Chart.render("db", values));
-              assertTrue(String.valueOf(refusal.getMessage()).contains(remedy), values);
-            });
+        .forEach(KubernetesTest::assertRefused);
     assertEquals(
         Chart.render("db", ""),
         Chart.render("db", "tls: {enabled: false, existingSecret: a, clientCertificates: true}"));
   }
 
-  /** Checks that the manifests for users without Helm are the chart with its defaults. */
+  /**
+   * Checks that the manifests for users without Helm are the chart with its defaults and a secret.
+   */
   @Test
   void thePlainManifestsMatchTheChart() throws IOException {
     String wanted =
         """
         # Three nodes of RaftKV in the namespace raftkv, for those who have no Helm: generated from the chart beside this file.
         # Put your registry before the image's name, then: kubectl apply -f raftkv.yaml
+        # The pods wait for the Secret raftkv-auth: docs/deployment.md has the command that creates it.
+        # Before you apply this file to a running store, read docs/upgrades.md.
         apiVersion: v1
         kind: Namespace
         metadata:

@@ -83,7 +83,9 @@ final class UnrunRecipesIT {
     for (String recipe : listed()) {
       String values = String.join(",", find("(?<=--set )\\S+", recipe));
       if (!values.isEmpty()) {
-        run("helm", "template", ROOT + "/deploy/kubernetes/raftkv", "--set", values);
+        // Without a cluster, the chart must be told what it would otherwise look up or generate.
+        String known = "auth.enabled=true,auth.existingSecret=a,networkPolicy.clients=all,";
+        run("helm", "template", ROOT + "/deploy/kubernetes/raftkv", "--set", known + values);
       }
     }
   }

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
@@ -73,10 +74,11 @@ final class KubernetesRecipesIT {
 
   @Test
   void theChartAlone(@TempDir Path certificates) throws IOException {
-    String[] installation = block("deployment.md", "helm install").split("(?m)^(?=helm )", -1);
-    RIG.shell(installation[1]);
+    String installation = block("deployment.md", "helm install").replaceAll("(?m)^docker .*", "");
+    RIG.shell(installation);
     awaitNew(3, List.of(), KubernetesRecipesIT::chartPods);
-    try (StoreClient plain = new StoreClient(RIG, "http://raftkv.db.svc:8080", "", "")) {
+    String key = RIG.shell(block("deployment.md", "admin_key}") + "echo $RAFTKV_API_KEY").strip();
+    try (StoreClient plain = new Release(RIG, "db").connect(key)) {
       assertEquals(201, plain.sendUntilAvailable("PUT", "/keys/precious", "saved").statusCode());
     }
 
@@ -88,7 +90,7 @@ final class KubernetesRecipesIT {
         () -> RIG.shell("kubectl -n db get pvc").split("20Gi", -1).length == 4);
     assertEquals(uids(first), uids(chartPods()));
 
-    createSecrets(certificates);
+    createCertificate(certificates);
     run("operations.md", "tls.allowPlain=true");
     awaitNew(3, first, KubernetesRecipesIT::chartPods);
 
@@ -99,30 +101,64 @@ final class KubernetesRecipesIT {
     String url = "https://raftkv.db.svc:8080";
     try (StoreClient anonymous = new StoreClient(RIG, url, ca, "")) {
       assertEquals(401, anonymous.sendUntilAvailable("GET", "/keys/precious", "").statusCode());
-      String login = Cluster.login("admin", "the-password-of-the-admin");
-      String token = anonymous.json("POST", "/auth/login", login).path("token").asText();
-      try (StoreClient admin = new StoreClient(RIG, url, ca, token)) {
-        assertEquals("saved", admin.sendUntilAvailable("GET", "/keys/precious", "").body());
-        RIG.shell(installation[2]);
-        Await.until(Rig.TIMEOUT, "five members", () -> admin.members().size() == 5);
-      }
+    }
+    try (StoreClient admin = new StoreClient(RIG, url, ca, key)) {
+      assertEquals("saved", admin.sendUntilAvailable("GET", "/keys/precious", "").body());
+      run("deployment.md", "replicas=5");
+      Await.until(Rig.TIMEOUT, "five members", () -> admin.members().size() == 5);
     }
     RIG.shell("helm uninstall raftkv --namespace db");
   }
 
-  private static void createSecrets(Path folder) throws IOException {
+  private static void createCertificate(Path folder) throws IOException {
     RIG.shell(
         """
         HOSTS='*.raftkv-peers.db.svc raftkv.db.svc' deploy/certs.sh '%1$s'
         cd '%1$s'
         kubectl -n db create secret generic raftkv-tls \\
           --from-file=tls.crt=node1-cert.pem,tls.key=node1-key.pem,ca.crt=ca-cert.pem
-        kubectl -n db create secret generic raftkv-auth \\
-          --from-literal=jwt_secret=$(openssl rand -hex 32) \\
-          --from-literal=cluster_token=$(openssl rand -hex 32) \\
-          --from-literal=admin_password=the-password-of-the-admin
         """
             .formatted(folder));
+  }
+
+  @Test
+  void thePlainManifests() throws IOException {
+    RIG.shell("kubectl apply -f deploy/kubernetes/raftkv.yaml");
+    RIG.shell(block("deployment.md", "create secret").replace("-n db", "-n raftkv"));
+    Release plain = new Release(RIG, "raftkv");
+    plain.awaitRollout();
+    String key = Objects.requireNonNull(RIG.secret("raftkv", "raftkv-auth").get("admin_key"));
+    try (StoreClient admin = plain.connect(key);
+        StoreClient anonymous = plain.connect("")) {
+      assertEquals(3, admin.members().size());
+      assertEquals(401, anonymous.sendUntilAvailable("GET", "/keys/a", "").statusCode());
+    }
+    RIG.client().namespaces().withName("raftkv").delete();
+  }
+
+  @Test
+  void aProtectedChartOfTheLastReleaseServesThroughBothUpgrades() throws IOException {
+    Release release = Release.inNewNamespace(RIG, "last");
+    RIG.shell(block("deployment.md", "create secret").replace("-n db", "-n last"));
+    release.installLast("--set auth.enabled=true,auth.existingSecret=raftkv-auth");
+    release.awaitRollout();
+    String password =
+        Objects.requireNonNull(RIG.secret("last", "raftkv-auth").get("admin_password"));
+    String token;
+    try (StoreClient anonymous = release.connect("")) {
+      String login = Cluster.login("admin", password);
+      token = anonymous.json("POST", "/auth/login", login).path("token").asText();
+    }
+    try (SteadyClient steady = new SteadyClient(release.connect(token))) {
+      for (String plain : List.of("true", "false")) {
+        release.upgrade("--reuse-values");
+        assertEquals(plain, release.variable("TLS__PEER_ALLOW_PLAIN"));
+        release.awaitRollout();
+        steady.assertServed();
+      }
+      RIG.step(steady.toString());
+    }
+    release.uninstall();
   }
 
   @Test
@@ -133,6 +169,8 @@ final class KubernetesRecipesIT {
     List<String> shown = block("operator.md", "kubectl wait").replace("$ ", "").lines().toList();
     RIG.shell(shown.get(0));
     cluster.awaitSettled(3);
+    assertEquals(
+        cluster.secret("store-auth").get("admin_password"), run("operator.md", "admin_password}"));
     assertEquals(columns(String.join("\n", shown.subList(2, 4))), columns(RIG.shell(shown.get(1))));
 
     for (String line : block("operator.md", "kubectl annotate").lines().toList()) {
