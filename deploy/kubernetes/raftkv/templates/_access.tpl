@@ -147,7 +147,7 @@ A user who sets tls.peer_enabled or tls.peer_allow_plain takes these steps witho
   {{- $installed := include "raftkv.installed" . | fromYaml -}}
   {{- if $installed.nodes -}}
     {{- $clients = $installed.clients | default "all" -}}
-  {{- else if and (include "raftkv.auth" . | fromYaml).enabled (not .Values.auth.allowAnonymous) -}}
+  {{- else if or (and .Values.tls.enabled .Values.tls.clientCertificates) (and (include "raftkv.auth" . | fromYaml).enabled (not .Values.auth.allowAnonymous)) -}}
     {{- $clients = "all" -}}
   {{- else if and $installed.visible (not $installed.claims) (eq .Values.service.type "ClusterIP") (not .Values.serviceMonitor.enabled) -}}
     {{- $clients = "namespace" -}}

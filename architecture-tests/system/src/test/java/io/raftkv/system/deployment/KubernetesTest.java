@@ -236,6 +236,9 @@ final class KubernetesTest {
   void theNetworkPolicyAdmitsTheClientsThatTheValuesName() throws IOException {
     String policy = OPEN + "networkPolicy: {clients: %s}";
     assertEquals(List.of(), clients(""));
+    assertEquals(
+        List.of(),
+        clients(OPEN + "tls: {enabled: true, existingSecret: a, clientCertificates: true}"));
     assertEquals(List.of(), clients(policy.formatted("all")));
     assertEquals(
         List.of(new NetworkPolicyPeer(null, null, new LabelSelector())),
