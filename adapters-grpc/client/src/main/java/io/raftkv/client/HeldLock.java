@@ -38,6 +38,7 @@ public final class HeldLock implements AutoCloseable {
 
   /** Returns the key that stands for this holder. The token is its creation revision. */
   public ByteSequence key() {
+    endLeaseAtRelease(); // with the same lease, the next holder would have the same key
     return contender.key();
   }
 
@@ -61,7 +62,7 @@ public final class HeldLock implements AutoCloseable {
    * changes nothing once another client may have the lock.
    */
   public Comparison stillHeld() {
-    return Comparison.createRevision(key(), Comparison.Relation.EQUAL, token());
+    return Comparison.createRevision(contender.key(), Comparison.Relation.EQUAL, token());
   }
 
   /**
@@ -96,7 +97,7 @@ public final class HeldLock implements AutoCloseable {
     try {
       keepingLease = unlock;
       if (keepingLease != null) {
-        publicLease = lease.withUnusedId(); // the real id will be that of another lock
+        publicLease = lease.withUnusedId(); // the real id will be that of a later holder
       }
     } finally {
       lock.unlock();

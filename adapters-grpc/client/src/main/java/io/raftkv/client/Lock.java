@@ -88,7 +88,7 @@ public final class Lock {
 
   Optional<HeldLock> acquire(ByteSequence value, Duration timeout) {
     long began = System.nanoTime();
-    LeaseTimes spare = core.spareLeases().take(timeToLive);
+    LeaseTimes spare = core.spareLeases().take(name, timeToLive);
     if (spare != null) {
       Lease lease = new Lease(core, deadline, spare);
       lease.start();
@@ -105,8 +105,9 @@ public final class Lock {
   }
 
   /**
-   * Contends with the lease, and ends it unless it gets the lock. A later lock may use the lease
-   * only if no request is still on its way, which would create the key again after the release.
+   * Contends with the lease, and ends it unless it gets the lock. A later acquisition may use the
+   * lease only if no request is still on its way, which would create the key again after the
+   * release.
    */
   private Optional<HeldLock> acquire(
       Lease lease, ByteSequence value, Duration timeout, long began) {
@@ -185,8 +186,8 @@ public final class Lock {
   }
 
   /**
-   * Removes the holder's key, and keeps the lease for a later lock. Revokes the lease if it has
-   * other keys, and in doubt.
+   * Removes the holder's key, and keeps the lease for a later acquisition. Revokes the lease if it
+   * has other keys, and in doubt.
    */
   private void unlock(Lease lease, Contender holder) {
     LeaseTimes times = lease.detach();
@@ -212,7 +213,7 @@ public final class Lock {
                   if (!isFree || call.wasRepeated()) {
                     return new AsyncLeases(core, deadline).revoke(times.id());
                   }
-                  core.spareLeases().add(times);
+                  core.spareLeases().add(name, times);
                   return CompletableFuture.completedFuture(Optional.empty());
                 }),
         deadline);

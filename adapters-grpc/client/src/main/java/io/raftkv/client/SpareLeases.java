@@ -1,5 +1,6 @@
 package io.raftkv.client;
 
+import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -11,8 +12,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the leases of released locks for the next acquisitions, which then need no grant. A spare
- * lease has no keys, so its loss is reported to nobody. Thread-safe.
+ * Keeps the leases of released locks for their next acquisitions, which then need no grant. A spare
+ * lease has no keys, so its loss is reported to nobody. It serves no other lock: anybody may have
+ * seen its id, and may revoke it in order to free the first one. Thread-safe.
  */
 final class SpareLeases {
   static final int SPARES_MAX = 64;
@@ -28,21 +30,23 @@ final class SpareLeases {
   private final Deque<Spare> spares = new ArrayDeque<>();
   private boolean isClosed;
 
-  private record Spare(LeaseTimes times, Future<?> timer) {}
+  private record Spare(ByteString name, LeaseTimes times, Future<?> timer) {}
 
   SpareLeases(ClientCore core) {
     this.core = core;
   }
 
-  /** Removes a lease with this time to live whose renewal is not yet due, if there is one. */
-  @Nullable LeaseTimes take(Duration timeToLive) {
+  /** Removes a lease of the lock with this time to live whose renewal is not yet due, if any. */
+  @Nullable LeaseTimes take(ByteString name, Duration timeToLive) {
     Duration granted = TimesToLive.ofLease(TimesToLive.millis(timeToLive));
     long now = System.nanoTime();
     lock.lock();
     try {
       for (Iterator<Spare> all = spares.iterator(); all.hasNext(); ) {
         Spare spare = all.next();
-        if (spare.times().timeToLive().equals(granted) && now - spare.times().renewsAt() < 0) {
+        if (spare.name().equals(name)
+            && spare.times().timeToLive().equals(granted)
+            && now - spare.times().renewsAt() < 0) {
           all.remove();
           spare.timer().cancel(false);
           return spare.times();
@@ -54,24 +58,34 @@ final class SpareLeases {
     }
   }
 
-  /** Keeps a lease alive for a later lock, or else revokes it. Does not block. */
-  void add(LeaseTimes times) {
+  /**
+   * Keeps a lease alive for the lock's next acquisition, or else revokes it. Beyond the limit, the
+   * lease that has waited longest is revoked. Does not block.
+   */
+  void add(ByteString name, LeaseTimes times) {
     long now = System.nanoTime();
+    LeaseTimes surplus = times;
     lock.lock();
     try {
-      if (!isClosed && spares.size() < SPARES_MAX && times.lives(now) < LIVES_MAX) {
+      if (!isClosed && times.lives(now) < LIVES_MAX) {
         Duration delay = Duration.ofNanos(times.renewsAt() - now);
-        spares.addFirst(new Spare(times, core.threads().after(delay, () -> renew(times))));
-        return;
+        spares.addFirst(
+            new Spare(name, times, core.threads().after(delay, () -> renew(name, times))));
+        if (spares.size() <= SPARES_MAX) {
+          return;
+        }
+        Spare oldest = spares.removeLast();
+        oldest.timer().cancel(false);
+        surplus = oldest.times();
       }
     } finally {
       lock.unlock();
     }
-    var unused = new AsyncLeases(core, core.settings().deadline()).revoke(times.id());
+    var unused = new AsyncLeases(core, core.settings().deadline()).revoke(surplus.id());
   }
 
   /** Renews the lease, unless a lock has taken it. If that fails, the lease ends by itself. */
-  private void renew(LeaseTimes times) {
+  private void renew(ByteString name, LeaseTimes times) {
     lock.lock();
     try {
       if (!spares.removeIf(spare -> spare.times().equals(times))) {
@@ -81,7 +95,8 @@ final class SpareLeases {
       lock.unlock();
     }
     long timeout = core.settings().deadline().toNanos();
-    core.renewals().add(times.id(), timeout, (sentAt, state) -> add(times.renewed(state, sentAt)));
+    core.renewals()
+        .add(times.id(), timeout, (sentAt, state) -> add(name, times.renewed(state, sentAt)));
   }
 
   /** Revokes all spare leases. Blocks for a second at most. */

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The leases that a client keeps from one lock for the next. No renewal is due in these tests. */
 final class SpareLeasesTest {
   private static final Duration HOUR = Duration.ofHours(1);
+  private static final ByteString NAME = ByteString.copyFromUtf8("a");
 
   private final RealServer server = new RealServer();
   private final GrpcEndpoint endpoint;
@@ -76,10 +78,32 @@ final class SpareLeasesTest {
     methods.clear();
     long before = other.cluster().status().revision();
 
-    acquire("b").close();
+    acquire("a").close();
     assertEquals(List.of("Lock", "Unlock"), methods);
     assertEquals(before + 2, other.cluster().status().revision());
-    assertEquals(List.of(), other.lock("b").contenders());
+    assertEquals(List.of(), other.lock("a").contenders());
+  }
+
+  @Test
+  void revokingTheLeaseOfAReleasedLockTakesNoOtherLockAway() {
+    HeldLock released = acquire("a");
+    long seen = other.lock("a").contenders().getFirst().leaseId();
+    released.close();
+    try (HeldLock held = acquire("b")) {
+      other.leases().revoke(seen);
+      assertTrue(holds(held));
+    }
+  }
+
+  @Test
+  void deletingTheKeyOfAnEarlierHolderTakesNoLockAway() {
+    HeldLock earlier = acquire("a");
+    ByteSequence key = earlier.key();
+    earlier.close();
+    try (HeldLock later = acquire("a")) {
+      other.delete(key);
+      assertTrue(holds(later));
+    }
   }
 
   @Test
@@ -192,9 +216,9 @@ final class SpareLeasesTest {
   void aSpareLeaseServesAgainOnceItIsRenewed() {
     SpareLeases spares = SharedPutsTest.coreOf(client).spareLeases();
     LeaseState state = other.leases().grant(HOUR);
-    spares.add(LeaseTimes.of(state, System.nanoTime() - HOUR.toNanos() / 2));
+    spares.add(NAME, LeaseTimes.of(state, System.nanoTime() - HOUR.toNanos() / 2));
 
-    Polling.await(() -> spares.take(HOUR) != null, "the lease is renewed");
+    Polling.await(() -> spares.take(NAME, HOUR) != null, "the lease is renewed");
     assertEquals(List.of("KeepAlive"), methods);
   }
 
@@ -204,9 +228,10 @@ final class SpareLeasesTest {
     LeaseState state = other.leases().grant(HOUR);
     long now = System.nanoTime();
     spares.add(
+        NAME,
         LeaseTimes.of(state, now - SpareLeases.LIVES_MAX * HOUR.toNanos()).renewed(state, now));
 
-    assertNull(spares.take(HOUR));
+    assertNull(spares.take(NAME, HOUR));
     Polling.await(() -> leases().isEmpty(), "the lease is revoked");
   }
 
