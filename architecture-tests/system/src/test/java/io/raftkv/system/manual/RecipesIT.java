@@ -106,6 +106,10 @@ final class RecipesIT {
     try (RecipeShell page = open("transactions-and-watches.md").without("grpcurl")) {
       page.runUntil("--data one");
       page.replace("Last-Event-ID: 2", "Last-Event-ID: " + revision(page));
+      page.runUntil("cat take.json");
+      long job = revision(page);
+      page.runUntil("@done.json");
+      page.prepare("sed -i 's/:5}/:" + job + "}/' done.json");
       page.start("send_initial_value").awaitShown();
       page.start("Last-Event-ID").awaitShown();
       page.runRest();
