@@ -41,8 +41,9 @@ public abstract class HttpTestCase {
     return http.call("DELETE", target, NO_BODY, headers);
   }
 
-  protected RawHttp.Response post(String target, String body) throws IOException {
-    return http.call("POST", target, body.getBytes(StandardCharsets.UTF_8));
+  protected RawHttp.Response post(String target, String body, String... headers)
+      throws IOException {
+    return http.call("POST", target, body.getBytes(StandardCharsets.UTF_8), headers);
   }
 
   public static JsonNode json(RawHttp.Response response) throws IOException {

@@ -9,13 +9,13 @@ import io.raftkv.application.log.ReadGate;
 import io.raftkv.application.port.log.ReadBarrier;
 import io.raftkv.application.store.Labels;
 import io.raftkv.application.store.ReplicatedStore;
+import io.raftkv.domain.BatchFormat;
 import io.raftkv.domain.access.AuthContext;
 import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.RequestId;
-import io.raftkv.domain.dedup.DedupRules;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.lease.LeaseTable;
 import io.raftkv.domain.ownership.ShardOwnership;
@@ -139,6 +139,11 @@ public final class ClusterState {
 
   /** Returns the outcome of a request that the first group remembers; null if it has none. */
   @Nullable Outcome recall(@Nullable AuthContext sender, RequestId id) {
-    return machine.recall(DedupRules.clientOf(sender, id), id.sequence());
+    return machine.recall(sender, id);
+  }
+
+  /** Returns whether all nodes know the fingerprints of requests. */
+  boolean knowsFingerprints() {
+    return first.commit().commonFormat() >= BatchFormat.THIRTEENTH;
   }
 }

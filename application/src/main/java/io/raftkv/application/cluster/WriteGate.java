@@ -126,9 +126,21 @@ public final class WriteGate implements StoreProvider {
     }
     RequestContext sender = RequestContext.of(caller);
     Outcome own = cluster.recall(sender.authContext(), id);
-    return own != null || cluster.map().all().isEmpty()
+    // An id that the first group knows from another request may be new to this write's shard.
+    return own instanceof Outcome.Remembered || cluster.map().all().isEmpty()
         ? CompletableFuture.completedFuture(isFinal(own))
         : router.recall(sender, write, id).thenApply(WriteGate::isFinal);
+  }
+
+  /**
+   * Takes the fingerprint from a write while some node is too old for it. A shard knows only its
+   * own replicas, and would write a format that could not move to that node.
+   */
+  private <R> KvRequest.Write<R> forAllNodes(KvRequest.Write<R> write) {
+    RequestId id = write.id();
+    return id == null || cluster.knowsFingerprints()
+        ? write
+        : write.withId(id.withFingerprint(RequestId.NO_FINGERPRINT));
   }
 
   /** The retry of an unfinished deletion would take its next steps. */
@@ -142,9 +154,10 @@ public final class WriteGate implements StoreProvider {
       implements KeyValueStore {
     @Override
     public <R> CompletableFuture<R> execute(KvRequest<R> request) {
-      if (!(request instanceof KvRequest.Write<R> write)) {
+      if (!(request instanceof KvRequest.Write<R> given)) {
         return store.execute(request);
       }
+      KvRequest.Write<R> write = gate.forAllNodes(given);
       Refusal why = gate.refusal(write);
       return why == null
           ? store.execute(write)

@@ -87,11 +87,16 @@ public final class GroupCommit {
       Executor loop,
       CompletableFuture<WriteReply> reply) {
     boolean hasLabels() {
-      return command.withoutLabels().format() < command.format();
+      return command instanceof Command.Labeled
+          || command.withoutLabels().format() < command.format();
     }
 
-    Pending withoutLabels() {
-      return new Pending(command.withoutLabels(), trace, bytes, sinceNanos, loop, reply);
+    boolean hasFingerprint() {
+      return command.withoutFingerprint().format() < command.format();
+    }
+
+    Pending with(Command other) {
+      return new Pending(other, trace, bytes, sinceNanos, loop, reply);
     }
   }
 
@@ -263,13 +268,16 @@ public final class GroupCommit {
       lock.unlock();
     }
     List<Pending> pending = batch.pending;
-    boolean isUnfit =
-        appended instanceof AppendReply.Refused(Refusal why)
-            && (why == Refusal.UPGRADING || why == Refusal.TOO_LARGE);
+    Pending first = pending.getFirst();
+    Refusal why = appended instanceof AppendReply.Refused refused ? refused.why() : null;
+    boolean isTooNew = why == Refusal.UPGRADING;
+    boolean isUnfit = isTooNew || why == Refusal.TOO_LARGE;
     if (isUnfit && pending.size() > 1) {
       pending.forEach(this::sendAlone); // only some of the commands may be too new, or too large
-    } else if (isUnfit && pending.getFirst().hasLabels()) {
-      sendAlone(pending.getFirst().withoutLabels()); // no write fails because of its label
+    } else if (isTooNew && first.hasFingerprint()) {
+      sendAlone(first.with(first.command().withoutFingerprint())); // it is then applied as in 1.3.0
+    } else if (isUnfit && first.hasLabels()) {
+      sendAlone(first.with(first.command().withoutLabels())); // no write fails because of its label
     } else if (appended == null) {
       pending.forEach(
           one ->

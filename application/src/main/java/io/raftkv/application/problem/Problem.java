@@ -54,6 +54,8 @@ public record Problem(
     NOT_FOUND,
     /** The request conflicts with the present state. */
     CONFLICT,
+    /** The request has the idempotency key of another request. */
+    REUSED_ID,
     /** A condition of the request does not hold. */
     PRECONDITION_FAILED,
     /** The requested revision or history is no longer kept. */

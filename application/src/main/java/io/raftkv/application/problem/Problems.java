@@ -383,14 +383,15 @@ public final class Problems {
                   + " are forgotten; read before you retry, with a higher sequence");
       case Outcome.RequestIdReused _ ->
           new Problem(
-              Kind.CONFLICT,
+              Kind.REUSED_ID,
               "idempotency_key_reused",
-              "this Idempotency-Key was used for another kind of request; use a new sequence");
+              "this idempotency key was used for another request, so this one was not applied; send"
+                  + " it with a new UUID, or with a client name and sequence that are still unused");
       case Outcome.TooManyClients _ ->
           unavailable(
               "too_many_clients",
-              "no more clients can be remembered now; retry later, or without Idempotency-Key;"
-                  + " each UUID counts as a client, so use client/sequence for many writes");
+              "no more idempotency keys can be remembered now; retry later, or without one; if this"
+                  + " lasts, use client/sequence with one client name for each process");
       case Outcome.LeaseNotFound _ -> leaseNotFound();
       case Outcome.LeaseExists _ ->
           new Problem(

@@ -81,7 +81,8 @@ record DeletionRecord(
         new TwoPhaseCommand.RecordedOutcome(
             DedupRules.clientOf(router.context().authContext(), id),
             id.sequence(),
-            new Outcome.RangeDeleted(done.revision(), done.keys(), null));
+            new Outcome.RangeDeleted(done.revision(), done.keys(), null),
+            id.fingerprint());
     CompletableFuture<WriteReply> all = CompletableFuture.completedFuture(DONE);
     for (Map.Entry<Long, List<KeyRange>> holder : route.holders().entrySet()) {
       all =

@@ -12,6 +12,7 @@ import io.raftkv.application.shard.routing.WriteRoute;
 import io.raftkv.application.shard.rpc.ShardResponse;
 import io.raftkv.application.shard.txn.KvRequests;
 import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.dedup.DedupRules;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
@@ -21,10 +22,8 @@ import io.raftkv.domain.shard.ShardMap;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToLongFunction;
@@ -199,13 +198,7 @@ final class MultiShardDelete {
     if (route.refusal() != null) {
       return refused(route.refusal());
     }
-    List<Long> holders = List.copyOf(route.holders().keySet());
-    Map<Long, Long> asked = new HashMap<>(route.former());
-    // If no keys have moved, only the last group counts. Older nodes give the id to all parts.
-    for (long group : asked.isEmpty() ? List.of(holders.getLast()) : holders) {
-      asked.put(group, WriteRoute.LATEST);
-    }
-    return WriteRoute.lookupOutcomeIn(asked, router.groups(), router.context(), requestId);
+    return route.lookupOutcomeEverywhere(router.groups(), router.context(), requestId);
   }
 
   private static CompletableFuture<ShardResponse.StoredOutcome> refused(Refusal why) {
@@ -215,7 +208,8 @@ final class MultiShardDelete {
   /**
    * Returns the id of a part that is not the last. It depends on the bounds of the part's shard, so
    * that a group never takes other keys for deleted. It does not depend on the request's own
-   * ranges, because each new name takes the place of a client.
+   * ranges, because each new name takes the place of a client. The part of a request with a UUID
+   * gets a UUID.
    */
   private RequestId idOf(ShardSpan part, RequestId requestId, ShardMap map) {
     Shard own = part.shard();
@@ -227,9 +221,11 @@ final class MultiShardDelete {
         requestId.client()
             + (own == null ? " outside " : " inside ")
             + bounding.map(shard -> bounds(shard.range())).collect(Collectors.joining(" "));
-    return new RequestId(
-        "part:" + UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)),
-        requestId.sequence());
+    UUID name = UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8));
+    long fingerprint = requestId.fingerprint();
+    return DedupRules.isUuid(requestId.client(), requestId.sequence(), fingerprint)
+        ? RequestId.of(name).withFingerprint(fingerprint)
+        : new RequestId("part:" + name, requestId.sequence(), fingerprint);
   }
 
   private static String bounds(KeyRange range) {

@@ -25,11 +25,15 @@ final class Quota {
    */
   private static final long UNPACKED_BYTES_MAX = 24 << 20;
 
+  /** Requests with UUIDs may take one of so many parts of a quota. */
+  private static final int UUID_PARTS = 4;
+
   private final StateMachine state;
   private final ValueLog values;
   private volatile long bytes;
   private volatile long heapBytes;
   private volatile long ofPeers = Long.MAX_VALUE;
+  private volatile long ofUuids = Long.MAX_VALUE;
 
   Quota(StateMachine state, StoreOptions options) {
     this.values = options.values();
@@ -69,6 +73,11 @@ final class Quota {
   /** Sets what the store may use on the fullest of the other nodes that have a replica. */
   void ofPeers(long now) {
     ofPeers = now;
+  }
+
+  /** Leaves to this group's UUIDs what those of the other groups leave of the node's part. */
+  void ofUuids(long nodeQuotaBytes, long bytesOfOthers) {
+    ofUuids = nodeQuotaBytes / UUID_PARTS - bytesOfOthers;
   }
 
   /** Returns what the store may still take on all its nodes; negative if it uses too much. */
@@ -136,17 +145,24 @@ final class Quota {
   }
 
   /**
-   * Returns whether the store can remember one more request. A root that shares the group with
-   * other users must leave room for theirs.
+   * Returns whether the store can take a request with this id. A root that shares the group with
+   * other users must leave room for theirs. A retry needs no room.
    */
   boolean hasRoomForRequest(@Nullable AuthContext sender, RequestId id) {
     Key root = sender == null ? null : state.authState().rootOf(sender.actor().userId());
-    long most = Math.min(bytes, heapBytes) / 2;
-    return state.requestBytes() <= most
-        && (!id.isSingleUse() || state.leavesHalfOfRequests(DedupRules.clientOf(sender, id)))
-        && (root == null
-            || isAlone(root)
-            || state.leavesRoomForRequests(root, DedupRules.clientOf(sender, id), most));
+    Key sharing = root == null || isAlone(root) ? null : root;
+    String client = DedupRules.clientOf(sender, id);
+    boolean hasRoom =
+        DedupRules.isUuid(client, id.sequence(), id.fingerprint())
+            ? hasRoomForUuid(sharing)
+            : state.hasMemoryFor(client, id, sharing, Math.min(bytes, heapBytes) / 2);
+    return hasRoom || state.recall(sender, id) != null;
+  }
+
+  /** Works as {@link #hasRoomForRequest}, for a new UUID of a root's user, or of any other. */
+  boolean hasRoomForUuid(@Nullable Key root) {
+    long most = Math.min(ofUuids, Math.min(bytes, heapBytes) / UUID_PARTS);
+    return state.hasMemoryForUuid(root, most);
   }
 
   /** Returns whether the group serves no keys outside of the root. */

@@ -43,7 +43,6 @@ import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Fence;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.RequestId;
-import io.raftkv.domain.dedup.DedupRules;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
@@ -159,6 +158,16 @@ public final class ReplicatedStore implements KeyValueStore {
     quota.heapBytes(heapBytes);
   }
 
+  /** Sets the memory for requests with UUIDs that the node's other groups leave. */
+  public void limitUuids(long nodeQuotaBytes, long bytesOfOthers) {
+    quota.ofUuids(nodeQuotaBytes, bytesOfOthers);
+  }
+
+  /** Returns whether the memory allows another request with a UUID. */
+  public boolean hasRoomForUuid() {
+    return quota.hasRoomForUuid(null);
+  }
+
   public int responseKeys() {
     return options.responseKeys();
   }
@@ -264,8 +273,7 @@ public final class ReplicatedStore implements KeyValueStore {
 
   /** Returns whether this is a retry, which gets its earlier outcome and needs no value. */
   private boolean isRemembered(@Nullable RequestId id) {
-    return id != null
-        && stateMachine.recall(DedupRules.clientOf(authContext, id), id.sequence()) != null;
+    return id != null && stateMachine.recall(authContext, id) != null;
   }
 
   CompletableFuture<WriteReply> submit(Command command, @Nullable RequestId id) {

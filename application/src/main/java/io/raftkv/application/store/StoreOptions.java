@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
  * The limits and rules of a {@link ReplicatedStore}.
  *
  * @param quotaBytes the memory that keys and remembered requests may use, as {@link MemoryEstimate}
- *     counts it; writes in progress when the limit is reached are still applied. Requests may take
- *     half of it; beyond that, the store takes only writes that it need not remember
+ *     counts it; writes in progress when the limit is reached are still applied. Clients' sessions
+ *     may take half of it, and UUIDs a quarter; beyond that, the store takes only writes that it
+ *     need not remember
  * @param heapQuotaBytes the part of the quota that may lie in the heap
  * @param responseKeys the most keys that the reads of a transaction may return
  * @param values the log in which the state keeps its large values

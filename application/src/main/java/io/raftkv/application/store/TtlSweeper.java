@@ -17,13 +17,17 @@ import java.util.function.BooleanSupplier;
  * replica's own clock. Only the leader proposes, so that replicas do not repeat the same work.
  *
  * <p>After a restore, the first proposal may name no key. The restored state needs the timestamp of
- * this proposal before it can serve.
+ * this proposal before it can serve. So does a group without writes, in order to forget old
+ * requests: only entries move the replicated time, and a full table refuses new requests.
  */
 public final class TtlSweeper {
   private static final int KEYS_PER_COMMAND = 1_000;
 
   /** The size of the keys after which a command is full. Every log takes entries of 1 MiB. */
   private static final long BYTES_PER_COMMAND = 256 << 10;
+
+  /** The time for which old requests wait for some other entry. */
+  private static final long FORGET_DELAY_MILLIS = 5_000;
 
   private final StateMachine stateMachine;
   private final GroupCommit groupCommit;
@@ -70,7 +74,13 @@ public final class TtlSweeper {
   }
 
   private boolean isIdle() {
-    return stateMachine.deadlines().isEmpty() && !stateMachine.view().restored();
+    return stateMachine.deadlines().isEmpty() && !needsTimestamp();
+  }
+
+  private boolean needsTimestamp() {
+    return stateMachine.view().restored()
+        || (stateMachine.requestBytes() > 0
+            && stateMachine.hasExpiredRequests(time.expiry().millis() - FORGET_DELAY_MILLIS));
   }
 
   /** Proposes one command, and then more for as long as each is full. For any thread. */
@@ -88,7 +98,7 @@ public final class TtlSweeper {
                 KEYS_PER_COMMAND,
                 BYTES_PER_COMMAND,
                 stateMachine.ownership()::isFree);
-    if (due.isEmpty() && !stateMachine.view().restored()) {
+    if (due.isEmpty() && !needsTimestamp()) {
       return CompletableFuture.completedFuture(null);
     }
     CompletableFuture<WriteReply> reply = groupCommit.submit(new Command.Expire(due));

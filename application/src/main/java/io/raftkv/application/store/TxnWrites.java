@@ -16,7 +16,6 @@ import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.command.TxnTree;
-import io.raftkv.domain.dedup.DedupRules;
 import io.raftkv.domain.state.StateMachine;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +32,7 @@ record TxnWrites(
     return new ReadPreview(
         () -> store.whenReadable(ReadConsistency.LINEARIZABLE),
         state,
-        () ->
-            id != null && state.recall(DedupRules.clientOf(authContext, id), id.sequence()) != null,
+        () -> id != null && state.recall(authContext, id) != null,
         store.responseKeys(),
         store.pool());
   }

@@ -19,8 +19,10 @@ import io.raftkv.application.trace.RequestTrace;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
+import io.raftkv.domain.label.ChangeLabel;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.StateMachine;
@@ -386,5 +388,23 @@ final class GroupCommitTest {
     nanos.addAndGet(defaults.batchWait().toNanos());
     commit.abandonOverdue();
     assertEquals(List.of(1, 1), sizes(log));
+  }
+
+  @Test
+  void aWriteLosesOnlyItsFingerprintWhileANodeIsTooOld() {
+    HeldLog log = new HeldLog(1, false);
+    Command put = new Command.Put(Key.of("a"), Value.EMPTY, 0, Precondition.NONE);
+    ChangeLabel label = new ChangeLabel(null, "why");
+    Command sent =
+        new Command.Labeled(label, null, new Command.Idempotent(new RequestId("c", 1, 7), put));
+    CompletableFuture<WriteReply> reply = commit(log, defaults).submit(sent);
+    log.complete(new AppendReply.Refused(Refusal.UPGRADING));
+    log.release();
+
+    assertEquals(new WriteReply.Applied(new Outcome.Written(1, 1)), reply.join());
+    assertEquals(
+        List.of(
+            new Command.Labeled(label, null, new Command.Idempotent(new RequestId("c", 1), put))),
+        log.appended.getLast().commands());
   }
 }

@@ -28,6 +28,7 @@ import io.raftkv.domain.state.StateMachine;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -155,5 +156,29 @@ final class StoreQuotaTest {
     assertEquals(FULL, put("more", VALUE_BYTES));
     store.limitByPeers(Long.MAX_VALUE);
     assertInstanceOf(WriteReply.Applied.class, put("more", VALUE_BYTES));
+  }
+
+  private WriteReply deleteUnder(RequestId id) {
+    return store.delete(Key.of("none"), Precondition.NONE, id).join();
+  }
+
+  private static RequestId uuid(int number) {
+    return RequestId.of(new UUID(0, number)).withFingerprint(number);
+  }
+
+  @Test
+  void uuidsBeyondTheirPartAreRefusedButNoRetryAndNoSession() {
+    WriteReply full = new WriteReply.Applied(new Outcome.TooManyClients());
+    WriteReply first = deleteUnder(uuid(1));
+    for (int i = 2; !deleteUnder(uuid(i)).equals(full); i++) {
+      assertTrue(machine.requestBytes() < QUOTA_BYTES / 2, "the store remembers everything");
+    }
+    assertEquals(first, deleteUnder(uuid(1)));
+    assertEquals(first, deleteUnder(new RequestId("worker", 1, 1)));
+
+    store.limit(100 * QUOTA_BYTES);
+    assertEquals(first, deleteUnder(uuid(1_000)));
+    store.limitUuids(100 * QUOTA_BYTES, 25 * QUOTA_BYTES);
+    assertEquals(full, deleteUnder(uuid(1_001)), "the node's other groups have taken its part");
   }
 }

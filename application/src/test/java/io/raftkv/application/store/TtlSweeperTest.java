@@ -12,6 +12,7 @@ import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
@@ -34,18 +35,19 @@ final class TtlSweeperTest {
   private final HeldLog log = new HeldLog(2, false);
 
   private boolean leads = true;
+  private Instant now = Instant.ofEpochMilli(1_000);
 
   private GroupCommit commit() {
     var _ = log.start(ReplicatedState.of(machine));
     return new GroupCommit(
         log,
         new CommitOptions(true, 100, 1 << 20, Duration.ZERO, 100, 1 << 24, Duration.ofSeconds(5)),
-        () -> Instant.ofEpochMilli(1_000),
+        () -> now,
         System::nanoTime);
   }
 
   private TtlSweeper sweeper() {
-    return new TtlSweeper(machine, commit(), () -> Instant.ofEpochMilli(1_000), () -> leads);
+    return new TtlSweeper(machine, commit(), () -> now, () -> leads);
   }
 
   /** Puts keys, of which the first {@code due} have expired. */
@@ -140,5 +142,21 @@ final class TtlSweeperTest {
     assertTrue(swept.isDone());
     assertEquals(2, log.appended.size(), "the puts, and one command of a thousand keys");
     assertEquals(1_500, machine.view().keys());
+  }
+
+  @Test
+  void aGroupWithoutWritesForgetsItsOldRequests() {
+    TtlSweeper sweeper = sweeper();
+    Command put = new Command.Put(Key.of("a"), Value.EMPTY, 0, Precondition.NONE);
+    var _ =
+        log.append(
+            new CommandBatch(0, List.of(new Command.Idempotent(new RequestId("c", 1), put))));
+    log.release();
+    assertTrue(sweeper.sweep().isDone());
+
+    now = now.plus(Duration.ofMinutes(61));
+    var _ = sweeper.sweep();
+    log.release();
+    assertEquals(0, machine.requestBytes());
   }
 }

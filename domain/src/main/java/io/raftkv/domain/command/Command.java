@@ -386,10 +386,12 @@ public sealed interface Command {
 
   /**
    * Applies a command once, no matter how often the client sends it. If a command with the same id
-   * has been applied before, the outcome of that command is returned instead.
+   * has been applied before, the outcome of that command is returned instead. If the fingerprints
+   * show that it was another request, this command is refused.
    *
    * @param command a {@link KeyCommand}
-   * @param fence null while the group does not {@linkplain ShardCommand.RequireFences require} one
+   * @param fence null while the group does not {@linkplain ShardCommand.RequireFences require} one.
+   *     Its {@code partOf} has the fingerprint of {@code id}
    */
   record Idempotent(RequestId id, Command command, @Nullable Fence fence) implements Wrapper {
     /** Creates the command without a fence. */
@@ -402,15 +404,21 @@ public sealed interface Command {
       if (!(command instanceof KeyCommand)) {
         throw new IllegalArgumentException("clients never retry a command of this kind");
       }
+      if (fence != null && fence.partOf() != null) {
+        fence = new Fence(fence.nextEpoch(), fence.partOf().withFingerprint(id.fingerprint()));
+      }
     }
 
     @Override
     public int sizeBytes() {
-      return (fence == null ? 16 : 96) + id.client().length() + command.sizeBytes();
+      return (fence == null ? 24 : 104) + id.client().length() + command.sizeBytes();
     }
 
     @Override
     public int format() {
+      if (id.fingerprint() != RequestId.NO_FINGERPRINT) {
+        return Math.max(BatchFormat.THIRTEENTH, command.format());
+      }
       return Math.max(fence == null ? BatchFormat.FIRST : BatchFormat.SIXTH, command.format());
     }
   }
@@ -478,6 +486,20 @@ public sealed interface Command {
       case StandbyOp(
               StandbyCommand.Advance(long expected, var next, StandbyCommand.Replay replay)) ->
           new StandbyOp(new StandbyCommand.Advance(expected, next, replay.withoutLabels()));
+      default -> this;
+    };
+  }
+
+  /** Returns the same command for nodes that know no fingerprints of requests. */
+  default Command withoutFingerprint() {
+    return switch (this) {
+      case Labeled(var label, var author, Command inner) ->
+          new Labeled(label, author, inner.withoutFingerprint());
+      case Authenticated(var sender, Command inner) ->
+          new Authenticated(sender, inner.withoutFingerprint());
+      case Idempotent(RequestId id, Command inner, Fence fence) ->
+          new Idempotent(id.withFingerprint(RequestId.NO_FINGERPRINT), inner, fence);
+      case TwoPhaseOp(TwoPhaseCommand step) -> new TwoPhaseOp(step.withoutFingerprint());
       default -> this;
     };
   }

@@ -1,6 +1,7 @@
 package io.raftkv.domain.command;
 
 import java.util.HexFormat;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -12,8 +13,13 @@ import org.jspecify.annotations.Nullable;
  * @param client the client's name, which it keeps as long as it runs: 1 to {@link
  *     #CLIENT_CHARS_MAX} letters, digits, or any of {@code . _ : -}
  * @param sequence the client's number for the request, from 1; a retry has the same number
+ * @param fingerprint a hash of the request, by which the store tells a retry from another request
+ *     under the same id; or {@link #NO_FINGERPRINT}
  */
-public record RequestId(String client, long sequence) {
+public record RequestId(String client, long sequence, long fingerprint) {
+  /** The fingerprint of a request that counts as a retry of any request of its kind. */
+  public static final long NO_FINGERPRINT = 0;
+
   /** The longest name of a client, in characters. Each character is one byte. */
   public static final int CLIENT_CHARS_MAX = 64;
 
@@ -27,6 +33,21 @@ public record RequestId(String client, long sequence) {
     if (!isClient(client) || sequence < 1) {
       throw new IllegalArgumentException("not a request id: " + client + "/" + sequence);
     }
+  }
+
+  /** Creates an id without a fingerprint. */
+  public RequestId(String client, long sequence) {
+    this(client, sequence, NO_FINGERPRINT);
+  }
+
+  /** Returns the id that a UUID stands for, without a fingerprint. */
+  public static RequestId of(UUID uuid) {
+    return new RequestId(SINGLE_USE + uuid.toString().replace("-", ""), 1);
+  }
+
+  /** Returns the same id with another fingerprint. */
+  public RequestId withFingerprint(long other) {
+    return new RequestId(client, sequence, other);
   }
 
   /**
@@ -48,6 +69,11 @@ public record RequestId(String client, long sequence) {
 
   /** Returns whether this id was made from a UUID. */
   public boolean isSingleUse() {
+    return isSingleUse(client, sequence);
+  }
+
+  /** Returns whether an id with this client and sequence number was made from a UUID. */
+  public static boolean isSingleUse(String client, long sequence) {
     return sequence == 1
         && client.length() == SINGLE_USE.length() + 32
         && client.startsWith(SINGLE_USE);

@@ -45,8 +45,17 @@ public sealed interface TwoPhaseCommand {
    * The outcome of a client's request.
    *
    * @param client the name under which the client's requests are remembered
+   * @param fingerprint as in {@link RequestId}
    */
-  record RecordedOutcome(String client, long sequence, Outcome outcome) {}
+  record RecordedOutcome(String client, long sequence, Outcome outcome, long fingerprint) {
+    public boolean hasFingerprint() {
+      return fingerprint != RequestId.NO_FINGERPRINT;
+    }
+
+    private RecordedOutcome withoutFingerprint() {
+      return new RecordedOutcome(client, sequence, outcome, RequestId.NO_FINGERPRINT);
+    }
+  }
 
   /**
    * Applies the mutations and frees the keys. If the intent is gone, nothing happens, and the
@@ -87,13 +96,28 @@ public sealed interface TwoPhaseCommand {
   /** Returns the oldest {@link BatchFormat} that can express the step. */
   default int format() {
     return switch (this) {
-      case RecordOutcome _ -> BatchFormat.SIXTH;
+      case RecordOutcome step ->
+          step.recorded().hasFingerprint() ? BatchFormat.THIRTEENTH : BatchFormat.SIXTH;
+      case Commit(_, _, _, RecordedOutcome recorded)
+          when recorded != null && recorded.hasFingerprint() ->
+          BatchFormat.THIRTEENTH;
       case Commit commit ->
           commit.secondaryWrites().stream()
               .mapToInt(writes -> Mutation.formatOf(writes.mutations()))
               .reduce(Mutation.formatOf(commit.primaryWrites()), Math::max);
       case Resolve resolve -> Mutation.formatOf(resolve.mutations());
       default -> BatchFormat.FOURTH;
+    };
+  }
+
+  /** Works as {@link Command#withoutFingerprint}. */
+  default TwoPhaseCommand withoutFingerprint() {
+    return switch (this) {
+      case RecordOutcome(var keys, var recorded) ->
+          new RecordOutcome(keys, recorded.withoutFingerprint());
+      case Commit(var id, var own, var others, RecordedOutcome recorded) when recorded != null ->
+          new Commit(id, own, others, recorded.withoutFingerprint());
+      default -> this;
     };
   }
 

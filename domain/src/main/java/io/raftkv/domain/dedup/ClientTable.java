@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * described there must be opened first; here a client's first request does this. Time comes from
  * the log, so every replica forgets a client at the same entry.
  *
+ * <p>A request with a UUID and a fingerprint goes to the {@link UuidTable}, and takes no client's
+ * place. Without a fingerprint it is a client of its own, as in the logs of version 1.3.0.
+ *
  * <p>The apply thread uses it. Other threads may only {@link #recall}, and ask for room.
  */
 @DomainOnly
@@ -33,6 +38,7 @@ public final class ClientTable {
   private final StateHash hash;
   private final LinkedHashMap<String, PackedSession> clients; // oldest last request first
   private final SessionQuotas quotas = new SessionQuotas();
+  private final UuidTable uuids;
   private long nowMillis;
   private long bytes;
 
@@ -40,11 +46,17 @@ public final class ClientTable {
     this.limits = limits;
     this.hash = hash;
     this.clients = new LinkedHashMap<>();
+    this.uuids = new UuidTable(limits, hash);
   }
 
   /** Returns the {@link MemoryEstimate} of the remembered requests. */
   public long bytes() {
-    return bytes;
+    return bytes + uuids.bytes();
+  }
+
+  /** Returns the part of {@link #bytes} that the {@link UuidTable} takes. */
+  public synchronized long uuidBytes() {
+    return uuids.bytes();
   }
 
   /** Returns the replicated time. */
@@ -59,8 +71,10 @@ public final class ClientTable {
   public synchronized void setTime(long millis) {
     if (millis < nowMillis) {
       turnBack(millis);
+      uuids.turnBack(millis);
     }
     nowMillis = millis;
+    uuids.expire(millis);
     long silentSince = nowMillis - limits.idleMillis();
     Iterator<PackedSession> longestSilent = clients.values().iterator();
     while (longestSilent.hasNext()) {
@@ -72,12 +86,7 @@ public final class ClientTable {
       bytes -= client.memoryBytes();
       quotas.remove(client);
       client.removeFrom(hash);
-      client
-          .unpacked()
-          .requests()
-          .forEach(
-              request ->
-                  hash.removeRequest(client.client(), request.sequence(), request.outcome()));
+      client.unpacked().requests().forEach(old -> removeFromHash(client.client(), old));
     }
   }
 
@@ -109,55 +118,83 @@ public final class ClientTable {
   private @Nullable Outcome knownOutcome(
       @Nullable AuthContext sender, RequestId id, Command command) {
     String name = DedupRules.clientOf(sender, id);
-    if (!hasRoomFor(name)) {
-      return new Outcome.TooManyClients();
+    Outcome known = recall(name, id.sequence(), id.fingerprint());
+    if (known != null) {
+      return DedupRules.outcomeOfRetry(command, known);
     }
-    Outcome known = recall(name, id.sequence());
-    return known == null ? null : DedupRules.outcomeOfRetry(command, known);
+    return hasRoomFor(name, id.sequence(), id.fingerprint()) ? null : new Outcome.TooManyClients();
   }
 
-  /** Returns whether a request of this client can be remembered. */
-  public boolean hasRoomFor(String name) {
-    return clients.size() < limits.clients() || clients.containsKey(name);
+  /** Returns whether the limit of clients lets the table remember this request. */
+  public boolean hasRoomFor(String name, long sequence, long fingerprint) {
+    return DedupRules.isUuid(name, sequence, fingerprint)
+        || clients.size() < limits.clients()
+        || clients.containsKey(name);
   }
 
   /**
-   * Returns whether a client of these users may have another request remembered. That is so while
-   * the users take less of the table than is still free. They can thus take half of what the other
-   * users leave.
+   * Returns whether the memory allows another request of a client.
+   *
+   * @param users the users of the client's root, who must take less of the table than is still
+   *     free. They can thus take half of what the other users leave. Null if they may take all
    */
-  public synchronized boolean leavesRoom(Predicate<UUID> users, String name, long bytesMax) {
-    long freeClients =
-        clients.containsKey(name) ? Long.MAX_VALUE : limits.clients() - clients.size();
+  public synchronized boolean hasMemoryFor(
+      String name, RequestId id, @Nullable Predicate<UUID> users, long bytesMax) {
+    boolean isKnown = clients.containsKey(name);
     long freeBytes = bytesMax - bytes;
-    if (clients.size() < freeClients && bytes < freeBytes) {
+    if (freeBytes < 0 || (id.isSingleUse() && !isKnown && clients.size() >= limits.clients() / 2)) {
+      return false;
+    }
+    long freeClients = isKnown ? Long.MAX_VALUE : limits.clients() - clients.size();
+    if (users == null || (clients.size() < freeClients && bytes < freeBytes)) {
       return true;
     }
     SessionQuotas.Share own = quotas.of(users);
     return own.clients() < freeClients && own.bytes() < freeBytes;
   }
 
-  /** Returns whether a client with a single request leaves half of the table to the others. */
-  public synchronized boolean leavesHalf(String name) {
-    return clients.size() < limits.clients() / 2 || clients.containsKey(name);
+  /** Works as {@link #hasMemoryFor}, for a request that goes to the {@link UuidTable}. */
+  public synchronized boolean hasMemoryForUuid(@Nullable Predicate<UUID> users, long bytesMax) {
+    long free = bytesMax - uuids.bytes();
+    return free > 0 && (users == null || uuids.bytes() < free || uuids.bytesOf(users) < free);
   }
 
-  /** Returns the outcome of an earlier request, or null if there was none. */
-  public synchronized @Nullable Outcome recall(String name, long sequence) {
+  /** Returns whether an entry with this time would make the table forget something. */
+  public synchronized boolean hasExpired(long millis) {
+    return uuids.hasExpired(millis)
+        || (!clients.isEmpty()
+            && clients.firstEntry().getValue().lastSeenMillis() <= millis - limits.idleMillis());
+  }
+
+  /**
+   * Returns the outcome of the earlier request with this id, or null if there was none. Returns
+   * {@code RequestIdReused} if both requests have fingerprints, and those differ.
+   */
+  public synchronized @Nullable Outcome recall(String name, long sequence, long fingerprint) {
     PackedSession client = clients.get(name);
-    if (client == null) {
-      return null;
+    ClientSession.Completed first = client == null ? null : client.find(sequence);
+    if (first == null && DedupRules.isSingleUse(name, sequence)) {
+      first = uuids.find(name);
     }
-    Outcome outcome = client.outcome(sequence);
-    return outcome == null && sequence <= client.forgottenUpTo()
-        ? new Outcome.RequestForgotten(client.forgottenUpTo())
-        : outcome;
+    if (first == null) {
+      return client != null && sequence <= client.forgottenUpTo()
+          ? new Outcome.RequestForgotten(client.forgottenUpTo())
+          : null;
+    }
+    return DedupRules.mayBeRetry(first.fingerprint(), fingerprint)
+        ? first.outcome()
+        : new Outcome.RequestIdReused();
   }
 
   /** Remembers the outcome of a request that was applied for the first time. */
-  public synchronized void remember(String client, long sequence, Outcome outcome) {
+  public synchronized void remember(
+      String client, long sequence, long fingerprint, Outcome outcome) {
+    if (DedupRules.isUuid(client, sequence, fingerprint)) {
+      uuids.add(client, fingerprint, outcome, nowMillis);
+      return;
+    }
     PackedSession before = clients.remove(client);
-    ClientSession.Completed request = new ClientSession.Completed(sequence, outcome);
+    ClientSession.Completed request = new ClientSession.Completed(sequence, fingerprint, outcome);
     PackedSession after =
         (before == null ? PackedSession.none(client, nowMillis) : before)
             .with(request, nowMillis, limits.requestsPerClient());
@@ -168,18 +205,28 @@ public final class ClientTable {
       bytes -= before.memoryBytes();
       quotas.remove(before);
       before.removeFrom(hash);
-      before
-          .upTo(after.forgottenUpTo())
-          .forEach(old -> hash.removeRequest(client, old.sequence(), old.outcome()));
+      before.upTo(after.forgottenUpTo()).forEach(old -> removeFromHash(client, old));
     }
     after.addTo(hash);
     if (sequence > after.forgottenUpTo()) {
-      hash.addRequest(client, request.sequence(), request.outcome());
+      addToHash(client, request);
     }
+  }
+
+  private void addToHash(String client, ClientSession.Completed request) {
+    hash.addRequest(client, request.sequence(), request.fingerprint(), request.outcome());
+  }
+
+  private void removeFromHash(String client, ClientSession.Completed request) {
+    hash.removeRequest(client, request.sequence(), request.fingerprint(), request.outcome());
   }
 
   /** Adds a client from a snapshot. Clients must be added in the order of their last requests. */
   public synchronized void load(ClientSession client) {
+    if (client.isOfUuids()) {
+      uuids.load(client);
+      return;
+    }
     PackedSession packed = PackedSession.of(client);
     if (clients.putIfAbsent(client.client(), packed) != null) {
       throw new IllegalArgumentException("the same client was added twice");
@@ -187,22 +234,20 @@ public final class ClientTable {
     bytes += packed.memoryBytes();
     quotas.add(packed);
     packed.addTo(hash);
-    client
-        .requests()
-        .forEach(
-            request -> hash.addRequest(client.client(), request.sequence(), request.outcome()));
+    client.requests().forEach(request -> addToHash(client.client(), request));
   }
 
   /**
-   * Returns all clients as they are now, in the order of their last requests. Each is unpacked when
-   * it is read.
+   * Returns all clients as they are now, in the order of their last requests, and then the blocks
+   * of UUIDs. Each is unpacked when it is read.
    */
   public List<ClientSession> clients() {
-    List<PackedSession> packed = List.copyOf(clients.values());
+    Stream<Supplier<ClientSession>> sessions = clients.values().stream().map(one -> one::unpacked);
+    List<Supplier<ClientSession>> packed = Stream.concat(sessions, uuids.images()).toList();
     return new AbstractList<>() {
       @Override
       public ClientSession get(int index) {
-        return packed.get(index).unpacked();
+        return packed.get(index).get();
       }
 
       @Override

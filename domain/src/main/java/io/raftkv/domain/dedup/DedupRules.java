@@ -29,6 +29,23 @@ public final class DedupRules {
     }
   }
 
+  /** Works as {@link RequestId#isSingleUse}, for a name that {@link #clientOf} has made. */
+  static boolean isSingleUse(String client, long sequence) {
+    return sequence == 1 && RequestId.isSingleUse(client.substring(client.indexOf('/') + 1), 1);
+  }
+
+  /** Returns whether the request belongs in the {@link UuidTable}. */
+  public static boolean isUuid(String client, long sequence, long fingerprint) {
+    return fingerprint != RequestId.NO_FINGERPRINT && isSingleUse(client, sequence);
+  }
+
+  /** Returns whether two requests with one id and these fingerprints can be the same. */
+  static boolean mayBeRetry(long first, long second) {
+    return first == second
+        || first == RequestId.NO_FINGERPRINT
+        || second == RequestId.NO_FINGERPRINT;
+  }
+
   /** Returns the outcome of a command whose id has had this outcome before. */
   public static Outcome outcomeOfRetry(Command command, Outcome known) {
     return known instanceof Outcome.RequestForgotten

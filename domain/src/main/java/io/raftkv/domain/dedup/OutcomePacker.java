@@ -1,6 +1,8 @@
 package io.raftkv.domain.dedup;
 
 import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.RequestId;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 
@@ -23,6 +25,9 @@ final class OutcomePacker {
   static final byte TOO_MANY_KEYS = 25;
   static final byte ORDERED_TXN_APPLIED = 26;
 
+  /** Stands before an outcome, with the request's fingerprint behind it. */
+  static final byte FINGERPRINT = 64;
+
   private byte[] out = new byte[64];
   private int size;
 
@@ -36,7 +41,23 @@ final class OutcomePacker {
     write((int) rest);
   }
 
-  void outcome(Outcome outcome) {
+  /** Writes a random number, in eight bytes. */
+  void fixed(long value) {
+    makeRoom(Long.BYTES);
+    ByteBuffer.wrap(out).putLong(size, value);
+    size += Long.BYTES;
+  }
+
+  /** Writes a request without its sequence number. */
+  void request(ClientSession.Completed request) {
+    if (request.fingerprint() != RequestId.NO_FINGERPRINT) {
+      write(FINGERPRINT);
+      fixed(request.fingerprint());
+    }
+    outcome(request.outcome());
+  }
+
+  private void outcome(Outcome outcome) {
     if (!(outcome instanceof Outcome.Remembered remembered)) {
       throw new IllegalArgumentException("clients never retry a command with this outcome");
     }

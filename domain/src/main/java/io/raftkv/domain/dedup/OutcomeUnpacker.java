@@ -1,6 +1,8 @@
 package io.raftkv.domain.dedup;
 
 import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.RequestId;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -10,7 +12,12 @@ final class OutcomeUnpacker {
   private int position;
 
   OutcomeUnpacker(byte[] packed) {
+    this(packed, 0);
+  }
+
+  OutcomeUnpacker(byte[] packed, int position) {
     this.packed = packed;
+    this.position = position;
   }
 
   boolean hasMore() {
@@ -33,7 +40,21 @@ final class OutcomeUnpacker {
     return value | (long) next << shift;
   }
 
-  Outcome outcome() {
+  long fixed() {
+    position += Long.BYTES;
+    return ByteBuffer.wrap(packed).getLong(position - Long.BYTES);
+  }
+
+  ClientSession.Completed request(long sequence) {
+    long fingerprint = RequestId.NO_FINGERPRINT;
+    if (packed[position] == OutcomePacker.FINGERPRINT) {
+      position++;
+      fingerprint = fixed();
+    }
+    return new ClientSession.Completed(sequence, fingerprint, outcome());
+  }
+
+  private Outcome outcome() {
     byte tag = packed[position++];
     return switch (tag) {
       case OutcomePacker.WRITTEN -> new Outcome.Written(number(), number());

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The remembered requests of one client, packed into one array. That takes about an eighth of the
+ * The remembered requests of one client, packed into one array. That takes about a quarter of the
  * memory of {@link ClientSession}, whose objects stay for an hour in a heap that may have ten
  * thousand clients. Immutable.
  */
@@ -21,7 +21,7 @@ final class PackedSession {
   private final long last; // the highest sequence number that the client has sent
   private final int weight;
 
-  /** The requests in order: the distance from the number before, then the outcome. */
+  /** The requests in order: the distance from the number before, then the rest. */
   private final byte[] packed;
 
   private PackedSession(
@@ -51,7 +51,7 @@ final class PackedSession {
     int weight = 0;
     for (ClientSession.Completed request : client.requests()) {
       packer.number(request.sequence() - last);
-      packer.outcome(request.outcome());
+      packer.request(request);
       last = request.sequence();
       weight += weight(request.outcome());
     }
@@ -90,15 +90,13 @@ final class PackedSession {
     return new PackedSession(client, millis, forgottenUpTo, last, weight, packed);
   }
 
-  /** Returns the outcome of the request with this number, or null if it is not remembered. */
-  @Nullable Outcome outcome(long sequence) {
+  /** Returns the request with this number, or null if it is not remembered. */
+  ClientSession.@Nullable Completed find(long sequence) {
     if (sequence > last || sequence <= forgottenUpTo) {
       return null;
     }
     List<ClientSession.Completed> until = upTo(sequence);
-    return until.isEmpty() || until.getLast().sequence() != sequence
-        ? null
-        : until.getLast().outcome();
+    return until.isEmpty() || until.getLast().sequence() != sequence ? null : until.getLast();
   }
 
   /** Returns the remembered requests up to this number, in ascending order. */
@@ -111,7 +109,7 @@ final class PackedSession {
       if (next > sequence) {
         break;
       }
-      requests.add(new ClientSession.Completed(next, unpacker.outcome()));
+      requests.add(unpacker.request(next));
     }
     return requests;
   }
@@ -130,13 +128,13 @@ final class PackedSession {
     OutcomeUnpacker oldest = new OutcomeUnpacker(packed);
     while (sum > maxWeight && oldest.hasMore()) {
       forgotten += oldest.number();
-      sum -= weight(oldest.outcome());
+      sum -= weight(oldest.request(forgotten).outcome());
       kept = oldest.position();
     }
     OutcomePacker packer = new OutcomePacker();
     packer.copy(packed, kept);
     packer.number(request.sequence() - last);
-    packer.outcome(request.outcome());
+    packer.request(request);
     return new PackedSession(client, nowMillis, forgotten, request.sequence(), sum, packer.bytes());
   }
 

@@ -13,4 +13,17 @@ package io.raftkv.domain.dedup;
 public record RequestLimits(int clients, int requestsPerClient, long idleMillis) {
   /** The limits that every store uses. */
   public static final RequestLimits STANDARD = new RequestLimits(10_000, 128, 3_600_000);
+
+  /**
+   * Returns the replicated time for which a request with a UUID is remembered, in a table with so
+   * many UUIDs: by the standard limits, an hour for up to 5,000, and otherwise five minutes.
+   */
+  long uuidMillis(int uuids) {
+    return uuids <= clients / 2 ? idleMillis : idleMillis / 12;
+  }
+
+  /** Returns the longest time in which a {@link UuidBlock} takes requests. */
+  long uuidBlockMillis() {
+    return Math.max(1, idleMillis / 60);
+  }
 }

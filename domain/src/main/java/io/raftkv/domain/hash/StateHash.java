@@ -14,6 +14,7 @@ import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.access.User;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.lease.Lease;
@@ -51,6 +52,7 @@ public final class StateHash implements AuthStateListener, KeyHash {
   private static final int LEASED_KEY = -5;
   private static final int FLOOR = -8;
   private static final int LEASE_CHECKPOINT = -40;
+  private static final int FINGERPRINT = -60;
 
   private final MessageDigest sha256;
   private final byte[] digest = new byte[32];
@@ -89,6 +91,12 @@ public final class StateHash implements AuthStateListener, KeyHash {
   public void remove(KeyTotals keys) {
     high -= keys.digestHigh();
     low -= keys.digestLow();
+  }
+
+  /** Removes entries by the sum that they have added to the hash. */
+  public void remove(StateDigest sum) {
+    high -= sum.high();
+    low -= sum.low();
   }
 
   public void add(Lease lease) {
@@ -143,13 +151,13 @@ public final class StateHash implements AuthStateListener, KeyHash {
   }
 
   /** Adds a remembered request of the client. */
-  public void addRequest(String client, long sequence, Outcome outcome) {
-    digest(client, sequence, outcome);
+  public void addRequest(String client, long sequence, long fingerprint, Outcome outcome) {
+    digest(client, sequence, fingerprint, outcome);
     addDigest();
   }
 
-  public void removeRequest(String client, long sequence, Outcome outcome) {
-    digest(client, sequence, outcome);
+  public void removeRequest(String client, long sequence, long fingerprint, Outcome outcome) {
+    digest(client, sequence, fingerprint, outcome);
     subtractDigest();
   }
 
@@ -234,9 +242,12 @@ public final class StateHash implements AuthStateListener, KeyHash {
     end();
   }
 
-  private void digest(String client, long sequence, Outcome outcome) {
+  private void digest(String client, long sequence, long fingerprint, Outcome outcome) {
     int elements = outcome instanceof Outcome.KeysChanged changed ? changed.elements() : 0;
     begin(FIXED_BYTES + client.length() + Integer.BYTES + (Long.BYTES + 1) * elements);
+    if (fingerprint != RequestId.NO_FINGERPRINT) {
+      head.putInt(FINGERPRINT).putLong(fingerprint);
+    }
     head.putInt(REQUEST);
     put(client);
     head.putLong(sequence);

@@ -7,6 +7,7 @@ import io.raftkv.domain.lease.Lease;
 import io.raftkv.domain.ownership.SnapshotShards;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardEntry;
+import java.util.Collections;
 import java.util.List;
 
 /** All parts of a snapshot's state except its keys. {@link StateSource} describes the parts. */
@@ -21,7 +22,7 @@ public record StateMetadata(
     shards = List.copyOf(shards);
     leases = List.copyOf(leases);
     authEntries = List.copyOf(authEntries);
-    clients = List.copyOf(clients);
+    clients = Collections.unmodifiableList(clients); // a copy would unpack them all at once
   }
 
   /** Returns the metadata for a backup of all groups, given the state of the first one. */

@@ -89,10 +89,10 @@ final class IntentApplier {
       return REFUSED;
     }
     TwoPhaseCommand.RecordedOutcome recorded = commit.recorded();
-    if (recorded != null && clientTable.recall(recorded.client(), recorded.sequence()) != null) {
+    if (recorded != null && isRemembered(recorded)) {
       return REFUSED; // another request has used the id meanwhile
     }
-    if (recorded != null && !clientTable.hasRoomFor(recorded.client())) {
+    if (recorded != null && !hasRoomFor(recorded)) {
       return new Outcome.TooManyClients();
     }
     commit.primaryWrites().forEach(this::applyMutation);
@@ -111,8 +111,7 @@ final class IntentApplier {
           new TxnIntent(intent.id(), intent.primary(), intent.keys(), commit.secondaryWrites()));
     }
     if (recorded != null) {
-      clientTable.remember(
-          recorded.client(), recorded.sequence(), recorded.outcome().at(keys.revision()));
+      remember(recorded, recorded.outcome().at(keys.revision()));
     }
     return done();
   }
@@ -139,13 +138,25 @@ final class IntentApplier {
     if (!ownership.owns(step.keys().parts())) {
       return new Outcome.WrongShard();
     }
-    if (!clientTable.hasRoomFor(recorded.client())) {
+    if (!hasRoomFor(recorded)) {
       return new Outcome.TooManyClients();
     }
-    if (clientTable.recall(recorded.client(), recorded.sequence()) == null) {
-      clientTable.remember(recorded.client(), recorded.sequence(), recorded.outcome());
+    if (!isRemembered(recorded)) {
+      remember(recorded, recorded.outcome());
     }
     return done();
+  }
+
+  private boolean isRemembered(TwoPhaseCommand.RecordedOutcome request) {
+    return clientTable.recall(request.client(), request.sequence(), request.fingerprint()) != null;
+  }
+
+  private boolean hasRoomFor(TwoPhaseCommand.RecordedOutcome request) {
+    return clientTable.hasRoomFor(request.client(), request.sequence(), request.fingerprint());
+  }
+
+  private void remember(TwoPhaseCommand.RecordedOutcome request, Outcome outcome) {
+    clientTable.remember(request.client(), request.sequence(), request.fingerprint(), outcome);
   }
 
   /** Applies a mutation. A key whose lease has ended since the decision has left with the lease. */

@@ -12,6 +12,7 @@ import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.command.TwoPhaseCommand;
 import io.raftkv.domain.dedup.ClientTable;
 import io.raftkv.domain.dedup.DedupRules;
@@ -42,8 +43,10 @@ import io.raftkv.domain.standby.StandbyCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -561,19 +564,42 @@ public final class StateMachine {
     };
   }
 
-  /** Returns the outcome of a client's request as far as this replica knows it, or null. */
-  public @Nullable Outcome recall(String client, long sequence) {
-    return clientTable.recall(client, sequence);
+  /** Works as {@link ClientTable#recall}, as far as this replica knows. */
+  public @Nullable Outcome recall(String client, long sequence, long fingerprint) {
+    return clientTable.recall(client, sequence, fingerprint);
   }
 
-  /** Returns whether the users of a root leave enough room to remember the requests of others. */
-  public boolean leavesRoomForRequests(Key root, String client, long bytesMax) {
-    return clientTable.leavesRoom(user -> root.equals(authState.rootOf(user)), client, bytesMax);
+  /** Works as the other method, for a request of this sender. */
+  public @Nullable Outcome recall(@Nullable AuthContext sender, RequestId id) {
+    return recall(DedupRules.clientOf(sender, id), id.sequence(), id.fingerprint());
   }
 
-  /** Works as {@link ClientTable#leavesHalf}. */
-  public boolean leavesHalfOfRequests(String client) {
-    return clientTable.leavesHalf(client);
+  /**
+   * Works as {@link ClientTable#hasMemoryFor}.
+   *
+   * @param root the root whose users must leave room for others; null if the sender may take all
+   */
+  public boolean hasMemoryFor(String client, RequestId id, @Nullable Key root, long bytesMax) {
+    return clientTable.hasMemoryFor(client, id, usersOf(root), bytesMax);
+  }
+
+  /** Works as {@link #hasMemoryFor}, for a request with a UUID and a fingerprint. */
+  public boolean hasMemoryForUuid(@Nullable Key root, long bytesMax) {
+    return clientTable.hasMemoryForUuid(usersOf(root), bytesMax);
+  }
+
+  private @Nullable Predicate<UUID> usersOf(@Nullable Key root) {
+    return root == null ? null : user -> root.equals(authState.rootOf(user));
+  }
+
+  /** Works as {@link ClientTable#hasExpired}. */
+  public boolean hasExpiredRequests(long millis) {
+    return clientTable.hasExpired(millis);
+  }
+
+  /** Works as {@link ClientTable#uuidBytes}. */
+  public long uuidBytes() {
+    return clientTable.uuidBytes();
   }
 
   /** Returns why a client's command would be denied now, or null if it would not. */
@@ -646,8 +672,9 @@ public final class StateMachine {
     }
     Outcome outcome = apply(idempotent.command());
     if (DedupRules.isFinal(outcome)) {
+      RequestId id = idempotent.id();
       clientTable.remember(
-          DedupRules.clientOf(sender, idempotent.id()), idempotent.id().sequence(), outcome);
+          DedupRules.clientOf(sender, id), id.sequence(), id.fingerprint(), outcome);
     }
     return outcome;
   }

@@ -255,4 +255,23 @@ final class ClientTableTest {
     assertThrows(IllegalArgumentException.class, () -> new Command.Idempotent(id, put("c", 2)));
     assertInstanceOf(Command.Put.class, put("c", 1).command());
   }
+
+  private static Command put(long sequence, long fingerprint, long deadline) {
+    return new Command.Idempotent(
+        new RequestId("c", sequence, fingerprint),
+        new Command.Put(A, Value.EMPTY, deadline, Precondition.NONE));
+  }
+
+  @Test
+  void theFingerprintTellsARetryFromAnotherRequest() {
+    Outcome first = apply(1, put(1, -7, 500));
+    Outcome old = apply(1, put(2, RequestId.NO_FINGERPRINT, 0));
+    machine = copy();
+
+    assertEquals(first, apply(1, put(1, -7, 600)));
+    assertEquals(new Outcome.RequestIdReused(), apply(1, put(1, 8, 500)));
+    assertEquals(first, apply(1, put(1, RequestId.NO_FINGERPRINT, 0)), "through an older node");
+    assertEquals(old, apply(1, put(2, 9, 0)), "first through an older node");
+    assertEquals(2, machine.view().revision());
+  }
 }

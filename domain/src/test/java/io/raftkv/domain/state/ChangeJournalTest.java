@@ -224,7 +224,7 @@ final class ChangeJournalTest {
             new Command.ShardOp(new ShardCommand.Add(KeyRange.ALL, Map.of())))) {
       assertEquals(new Outcome.NotPrimary(), standby.apply(command));
     }
-    assertNull(standby.machine.recall("c", 1));
+    assertNull(standby.machine.recall("c", 1, 0));
     assertEquals(0, standby.machine.view().revision());
   }
 

@@ -147,11 +147,11 @@ final class ShardCommandTest {
     Outcome written = from.apply(once);
     from.apply(new ShardCommand.Release(1, OUT, MOVED));
     assertEquals(written, from.apply(once));
-    assertEquals(written, from.machine.recall("c", 1));
+    assertEquals(written, from.machine.recall("c", 1, 0));
     Command.Idempotent later = new Command.Idempotent(new RequestId("c", 2), put("m", "2", 0));
     assertEquals(new Outcome.WrongShard(), from.apply(later));
     assertEquals(new Outcome.WrongShard(), from.apply(later), "it is not remembered");
-    assertNull(from.machine.recall("c", 2));
+    assertNull(from.machine.recall("c", 2, 0));
   }
 
   @Test

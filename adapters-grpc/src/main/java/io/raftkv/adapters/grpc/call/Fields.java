@@ -1,10 +1,12 @@
 package io.raftkv.adapters.grpc.call;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.application.problem.Problems;
+import io.raftkv.application.syntax.Fingerprint;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.Key;
@@ -64,7 +66,7 @@ public final class Fields {
   }
 
   /** Returns the id by which a retry is recognised, or null if the request has none. */
-  public static @Nullable RequestId id(String client, long sequence) {
+  public static @Nullable RequestId id(String client, long sequence, Message request) {
     if (client.isEmpty() && sequence == 0) {
       return null;
     }
@@ -75,7 +77,10 @@ public final class Fields {
               + RequestId.CLIENT_CHARS_MAX
               + " letters, digits, dots, dashes, colons or underscores, and a sequence from 1");
     }
-    return new RequestId(client, sequence);
+    return new Fingerprint(new RequestId(client, sequence))
+        .add(request.getDescriptorForType().getFullName())
+        .add(request.toByteArray())
+        .id();
   }
 
   /** Returns the outcome of a write that was applied. */

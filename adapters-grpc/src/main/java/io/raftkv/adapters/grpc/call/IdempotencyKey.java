@@ -1,5 +1,6 @@
 package io.raftkv.adapters.grpc.call;
 
+import com.google.protobuf.Message;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.raftkv.domain.command.RequestId;
@@ -20,12 +21,14 @@ public final class IdempotencyKey {
    *
    * @throws CallException if the header is malformed
    */
-  public static @Nullable RequestId ofCall() {
+  public static @Nullable RequestId ofCall(Message request) {
     String text = GIVEN.get();
     if (text == null) {
       return null;
     }
     RequestId id = RequestId.parse(text);
-    return id != null ? id : Fields.id("?", 0); // which names the valid form
+    return id == null
+        ? Fields.id("?", 0, request) // which names the valid form
+        : Fields.id(id.client(), id.sequence(), request);
   }
 }

@@ -196,7 +196,7 @@ public final class LegacyKvService extends KVStoreGrpc.KVStoreImplBase {
                     Fields.value(request.getValue(), maxValueBytes),
                     Fields.timeToLive(Duration.ofSeconds(request.getTtlSeconds())),
                     Precondition.NONE,
-                    IdempotencyKey.ofCall()),
+                    IdempotencyKey.ofCall(request)),
         reply -> {
           var _ = Fields.applied(reply, Outcome.Written.class);
           return PutResponse.newBuilder().setSuccess(true).setLeader(leader()).build();
@@ -207,7 +207,9 @@ public final class LegacyKvService extends KVStoreGrpc.KVStoreImplBase {
   public void delete(DeleteRequest request, StreamObserver<DeleteResponse> client) {
     UnaryResponder.call(
         client,
-        () -> store().delete(key(request.getKey()), Precondition.NONE, IdempotencyKey.ofCall()),
+        () ->
+            store()
+                .delete(key(request.getKey()), Precondition.NONE, IdempotencyKey.ofCall(request)),
         reply -> {
           var _ = Fields.applied(reply, Outcome.Deleted.class);
           return DeleteResponse.newBuilder().setSuccess(true).setLeader(leader()).build();
@@ -229,7 +231,7 @@ public final class LegacyKvService extends KVStoreGrpc.KVStoreImplBase {
                     expected == 0
                         ? new Precondition.Absent()
                         : new Precondition.VersionIs(expected),
-                    IdempotencyKey.ofCall()),
+                    IdempotencyKey.ofCall(request)),
         reply -> {
           if (reply instanceof WriteReply.Applied(Outcome.PreconditionFailed failed)) {
             throw mismatch(expected, failed.currentVersion(), Problems.of(reply));
@@ -265,7 +267,7 @@ public final class LegacyKvService extends KVStoreGrpc.KVStoreImplBase {
                 .setTimeToLive(
                     key(request.getKey()),
                     Fields.timeToLive(Duration.ofSeconds(request.getTtlSeconds())),
-                    IdempotencyKey.ofCall()),
+                    IdempotencyKey.ofCall(request)),
         reply -> {
           var _ = Fields.applied(reply, Outcome.DeadlineSet.class);
           return SetTTLResponse.newBuilder().setSuccess(true).setLeader(leader()).build();

@@ -44,7 +44,7 @@ public final class Statuses {
       case UNAUTHENTICATED -> Status.UNAUTHENTICATED;
       case FORBIDDEN -> Status.PERMISSION_DENIED;
       case NOT_FOUND -> Status.NOT_FOUND;
-      case CONFLICT -> Status.FAILED_PRECONDITION;
+      case CONFLICT, REUSED_ID -> Status.FAILED_PRECONDITION;
       case PRECONDITION_FAILED -> Status.ABORTED;
       case COMPACTED, FUTURE_REVISION -> Status.OUT_OF_RANGE;
       case TOO_LARGE, TOO_MANY, NO_ROOM -> Status.RESOURCE_EXHAUSTED;

@@ -1,6 +1,7 @@
 package io.raftkv.adapters.grpc.v1;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import io.raftkv.adapters.grpc.call.CallException;
 import io.raftkv.adapters.grpc.call.Fields;
 import io.raftkv.application.api.Deadlines;
@@ -78,8 +79,8 @@ record KvMessages(int maxKeyBytes, Deadlines deadlines) {
     return requested == 0 ? LIMIT_DEFAULT : requested;
   }
 
-  static @Nullable RequestId id(io.raftkv.protocol.v1.RequestId id) {
-    return Fields.id(id.getClient(), id.getSequence());
+  static @Nullable RequestId id(io.raftkv.protocol.v1.RequestId id, Message request) {
+    return Fields.id(id.getClient(), id.getSequence(), request);
   }
 
   static Precondition precondition(io.raftkv.protocol.v1.Precondition precondition) {

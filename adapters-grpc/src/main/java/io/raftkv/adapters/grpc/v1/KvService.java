@@ -185,7 +185,7 @@ public final class KvService extends KVGrpc.KVImplBase {
                       store.deadlines().after(KvMessages.timeToLive(request.getTtlMillis())),
                       KvMessages.precondition(request.getPrecondition()),
                       request.getLease()),
-                  KvMessages.id(request.getRequestId())),
+                  KvMessages.id(request.getRequestId(), request)),
               reply -> {
                 Outcome.Written written = Fields.applied(reply, Outcome.Written.class);
                 return PutResponse.newBuilder()
@@ -210,7 +210,7 @@ public final class KvService extends KVGrpc.KVImplBase {
                 .delete(
                     Fields.key(request.getKey(), maxKeyBytes),
                     KvMessages.precondition(request.getPrecondition()),
-                    KvMessages.id(request.getRequestId())),
+                    KvMessages.id(request.getRequestId(), request)),
         reply -> {
           Outcome.Deleted deleted = Fields.applied(reply, Outcome.Deleted.class);
           return DeleteResponse.newBuilder()
@@ -227,7 +227,7 @@ public final class KvService extends KVGrpc.KVImplBase {
         responder -> {
           KeyValueStore store = store();
           RangeDeletion deletion = RangeDeletionMessages.deletion(request, messages);
-          RequestId id = KvMessages.id(request.getRequestId());
+          RequestId id = KvMessages.id(request.getRequestId(), request);
           responder.respondGranted(
               responder
                   .reservation()
@@ -249,7 +249,7 @@ public final class KvService extends KVGrpc.KVImplBase {
                 .setTimeToLive(
                     Fields.key(request.getKey(), maxKeyBytes),
                     KvMessages.timeToLive(request.getTtlMillis()),
-                    KvMessages.id(request.getRequestId())),
+                    KvMessages.id(request.getRequestId(), request)),
         reply ->
             SetTtlResponse.newBuilder()
                 .setRevision(Fields.applied(reply, Outcome.DeadlineSet.class).revision())
@@ -264,7 +264,7 @@ public final class KvService extends KVGrpc.KVImplBase {
           KeyValueStore store = store();
           Fields.checkValues(TxnMessages.valueBytes(request), maxValueBytes);
           Transaction transaction = txnMessages.transaction(request);
-          RequestId id = KvMessages.id(request.getRequestId());
+          RequestId id = KvMessages.id(request.getRequestId(), request);
           responder.respondGranted(
               responder
                   .reservation()
@@ -285,7 +285,7 @@ public final class KvService extends KVGrpc.KVImplBase {
           KeyValueStore store = store();
           Fields.checkValues(OrderedTxnMessages.valueBytes(request.getTxn()), maxValueBytes);
           OrderedTransaction transaction = orderedMessages.transaction(request.getTxn());
-          RequestId id = KvMessages.id(request.getRequestId());
+          RequestId id = KvMessages.id(request.getRequestId(), request);
           responder.respondGranted(
               responder
                   .reservation()

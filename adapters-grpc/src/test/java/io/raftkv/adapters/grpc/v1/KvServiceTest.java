@@ -143,6 +143,9 @@ final class KvServiceTest {
     PutRequest put = PutRequest.newBuilder().setKey(bytes("a")).setRequestId(id).build();
     assertEquals(client.put(put), client.put(put));
     assertEquals(
+        "FAILED_PRECONDITION idempotency_key_reused",
+        codes(() -> client.put(put.toBuilder().setTtlMillis(1_000).build())));
+    assertEquals(
         "INVALID_ARGUMENT invalid_idempotency_key",
         codes(
             () -> client.put(put.toBuilder().setRequestId(id.toBuilder().setSequence(0)).build())));

@@ -160,7 +160,7 @@ public final class HttpCall {
   }
 
   /** Returns the method and the route's template, which is the call's name in the audit log. */
-  String name() {
+  public String name() {
     return exchange.getRequestMethod() + " " + route.template();
   }
 

@@ -7,6 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -86,6 +88,13 @@ public final class Query {
       }
     }
     var _ = ValueEncoding.of(this); // a write must not be applied before its response fails
+  }
+
+  /** Returns the parameters in the order of their names, except those that are free for clients. */
+  public SortedMap<String, String> sorted() {
+    SortedMap<String, String> sorted = new TreeMap<>(values);
+    sorted.keySet().removeIf(name -> name.startsWith("_"));
+    return sorted;
   }
 
   /** Returns the value, possibly empty, or null if the parameter is missing. */

@@ -108,6 +108,7 @@ public final class RequestException extends RuntimeException {
           case FORBIDDEN -> 403;
           case NOT_FOUND -> 404;
           case CONFLICT -> 409;
+          case REUSED_ID -> 422;
           case COMPACTED -> 410;
           case PRECONDITION_FAILED -> 412;
           case TOO_LARGE -> 413;

@@ -41,23 +41,23 @@ final class OtherLanguagesTest extends HttpTestCase {
   @Test
   void aUuidInAnySpellingMakesARetryHarmless() throws IOException {
     assertEquals(201, put("/keys/a", "first", UUID_KEY).status());
+    put("/keys/a", "second");
     assertEquals(
         201,
-        put("/keys/a", "second", "Idempotency-Key: \"8E03978E40D543E8BC936894A57F9324\"").status());
-    assertEquals("first", get("/keys/a").text());
+        put("/keys/a", "first", "Idempotency-Key: \"8E03978E40D543E8BC936894A57F9324\"").status());
+    assertEquals("second", get("/keys/a").text());
   }
 
   @Test
-  void uuidsLeaveRoomForNamedClients() throws IOException {
+  void uuidsAreMoreThanClientsAndLeaveThemRoom() throws IOException {
     assertEquals(201, put("/keys/a", "first", UUID_KEY).status());
-    for (int i = 1; i < 5_000; i++) {
-      var id = RequestId.parse(new UUID(0, i).toString());
+    for (int i = 1; i <= 10_000; i++) {
+      RequestId id = RequestId.of(new UUID(0, i)).withFingerprint(i);
       var _ = server.live.store().delete(Key.of("other"), Precondition.NONE, id).join();
     }
-    assertError(503, "too_many_clients", put("/keys/b", "", "Idempotency-Key: " + new UUID(1, 1)));
-    assertEquals(201, put("/keys/a", "a retry", UUID_KEY).status());
+    assertEquals(201, put("/keys/b", "", "Idempotency-Key: " + new UUID(1, 1)).status());
     assertEquals(201, put("/keys/b", "", "Idempotency-Key: worker/1").status());
-    assertEquals("first", get("/keys/a").text());
+    assertEquals("\"1\"", put("/keys/a", "first", UUID_KEY).header("ETag"));
   }
 
   @Test

@@ -80,7 +80,8 @@ public final class BatchDecoder {
       case BatchEncoder.BATCH -> new Command.Batch(changes());
       case BatchEncoder.TXN -> new Command.Txn(ComparisonCodec.decode(in), changes(), changes());
       case BatchEncoder.SET_DEADLINE -> new Command.SetDeadline(KeyCodec.decode(in), in.getLong());
-      case BatchEncoder.IDEMPOTENT, BatchEncoder.FENCED_IDEMPOTENT -> idempotent(tag);
+      case BatchEncoder.IDEMPOTENT, BatchEncoder.FENCED_IDEMPOTENT, BatchEncoder.FINGERPRINTED ->
+          idempotent(tag);
       case BatchEncoder.AUTHENTICATED -> authenticated();
       case BatchEncoder.CHANGE_ACCESS -> new Command.ChangeAccess(AccessCodec.change(in));
       case BatchEncoder.EXPIRE -> {
@@ -143,8 +144,14 @@ public final class BatchDecoder {
     return new Command.Authenticated(authContext, sent);
   }
 
-  private Command idempotent(byte tag) throws MalformedBatchException {
-    RequestId id = requestId();
+  private Command idempotent(byte first) throws MalformedBatchException {
+    boolean hasFingerprint = first == BatchEncoder.FINGERPRINTED;
+    long fingerprint = hasFingerprint ? in.getLong() : RequestId.NO_FINGERPRINT;
+    byte tag = hasFingerprint ? in.get() : first;
+    if (tag != BatchEncoder.IDEMPOTENT && tag != BatchEncoder.FENCED_IDEMPOTENT) {
+      throw malformed("a fingerprint without a request id");
+    }
+    RequestId id = requestId().withFingerprint(fingerprint);
     Fence fence =
         tag == BatchEncoder.IDEMPOTENT
             ? null
@@ -152,6 +159,7 @@ public final class BatchDecoder {
     byte inner = in.get();
     if (inner == BatchEncoder.IDEMPOTENT
         || inner == BatchEncoder.FENCED_IDEMPOTENT
+        || inner == BatchEncoder.FINGERPRINTED
         || inner == BatchEncoder.AUTHENTICATED
         || !(command(inner) instanceof Command.KeyCommand retried)) {
       throw malformed("a command that cannot have a request id");

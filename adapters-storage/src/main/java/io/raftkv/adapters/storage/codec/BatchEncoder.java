@@ -41,6 +41,10 @@ public final class BatchEncoder {
   static final byte STANDBY_OP = 36;
   static final byte CHECKPOINT_LEASES = 37;
   static final byte LABELED = 38;
+
+  /** Stands before the tag of an idempotent command, with the fingerprint behind it. */
+  static final byte FINGERPRINTED = 39;
+
   static final byte NONE = 0;
   static final byte EXISTS = 1;
   static final byte ABSENT = 2;
@@ -76,7 +80,10 @@ public final class BatchEncoder {
           }
           case Command.SetDeadline set -> KeyCodec.size(set.key()) + 8;
           case Command.Idempotent(RequestId id, Command inner, Fence fence) ->
-              size(id) + size(fence) + size(inner);
+              (id.fingerprint() == RequestId.NO_FINGERPRINT ? 0 : 9)
+                  + size(id)
+                  + size(fence)
+                  + size(inner);
           case Command.Authenticated authenticated ->
               AccessCodec.size(authenticated.authContext()) + size(authenticated.command());
           case Command.Labeled(var label, var author, Command inner) ->
@@ -143,6 +150,9 @@ public final class BatchEncoder {
         out.putLong(set.deadlineMillis());
       }
       case Command.Idempotent(RequestId id, Command inner, Fence fence) -> {
+        if (id.fingerprint() != RequestId.NO_FINGERPRINT) {
+          out.put(FINGERPRINTED).putLong(id.fingerprint());
+        }
         encode(id, out.put(fence == null ? IDEMPOTENT : FENCED_IDEMPOTENT));
         if (fence != null) {
           encode(fence, out);

@@ -1,5 +1,6 @@
 package io.raftkv.adapters.storage.codec;
 
+import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.command.TwoPhaseCommand;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
@@ -22,6 +23,9 @@ final class IntentCodec {
   private static final byte FORGET = 4;
   private static final byte PAUSE_PREPARES = 5;
   private static final byte RECORD_OUTCOME = 6;
+
+  /** Stands before a recorded outcome, with the fingerprint behind it. No outcome has this tag. */
+  private static final byte FINGERPRINT = 0;
 
   private static final byte PUT = 1;
   private static final byte PUT_SAME_VALUE = 2;
@@ -57,7 +61,10 @@ final class IntentCodec {
   }
 
   private static int size(TwoPhaseCommand.RecordedOutcome recorded) {
-    return AuthStateCodec.size(recorded.client()) + 8 + OutcomeCodec.size(recorded.outcome());
+    return AuthStateCodec.size(recorded.client())
+        + 8
+        + (recorded.hasFingerprint() ? 9 : 0)
+        + OutcomeCodec.size(recorded.outcome());
   }
 
   private static int sizeOfShardWrites(List<TxnIntent.ShardWrites> shardWritesList) {
@@ -112,7 +119,11 @@ final class IntentCodec {
 
   private static void putRecorded(TwoPhaseCommand.RecordedOutcome recorded, ByteBuffer out) {
     AuthStateCodec.put(recorded.client(), out);
-    OutcomeCodec.encode(recorded.outcome(), out.putLong(recorded.sequence()));
+    out.putLong(recorded.sequence());
+    if (recorded.hasFingerprint()) {
+      out.put(FINGERPRINT).putLong(recorded.fingerprint());
+    }
+    OutcomeCodec.encode(recorded.outcome(), out);
   }
 
   private static ByteBuffer putId(UUID id, ByteBuffer out) {
@@ -167,8 +178,14 @@ final class IntentCodec {
   }
 
   private static TwoPhaseCommand.RecordedOutcome recorded(ByteBuffer in) {
+    String client = AuthStateCodec.text(in);
+    long sequence = in.getLong();
+    long fingerprint = RequestId.NO_FINGERPRINT;
+    if (in.duplicate().get() == FINGERPRINT) {
+      fingerprint = in.position(in.position() + 1).getLong();
+    }
     return new TwoPhaseCommand.RecordedOutcome(
-        AuthStateCodec.text(in), in.getLong(), OutcomeCodec.decode(in));
+        client, sequence, OutcomeCodec.decode(in), fingerprint);
   }
 
   private static UUID id(ByteBuffer in) {

@@ -14,6 +14,7 @@
  *           | 36 standbyCommand   (only in format 7)
  *           | 37 checkpointLeases   (only in format 10)
  *           | 38 label (0 | 1 author:u128) command (after its tag: not 38)   (only in format 12)
+ *           | 39 fingerprint:u64 (6 once | 35 fencedOnce)   (only in format 13)
  * label    := (0 | 1 millis:u64 nonce:u64, the id of the change)  length:u16 message in UTF-8
  * put      := key value deadlineMillis:i64 precondition
  * delete   := key precondition
@@ -77,9 +78,10 @@
  *           | 19 shardId:u64 epoch:u64 (renumber) | 20 shardId:u64 epoch:u64 (cancel)
  *           | 37 (keep expired keys; format 5) | 38 (require fences; format 6)
  * twoPhaseStep := 1 id primary:u64 count:u32 range* (prepare)    the command's tag is 25
- *           | 2 id mutations shardWrites (0 | 1 client:text sequence:u64 outcome) (commit)
+ *           | 2 id mutations shardWrites (0 | 1 recorded) (commit)
  *           | 3 id mutations (resolve) | 4 id (forget) | 5 millis:u64 (pause)
- *           | 6 count:u32 range* client:text sequence:u64 outcome (record outcome; format 6)
+ *           | 6 count:u32 range* recorded (record outcome; format 6)
+ * recorded := client:text sequence:u64 [0 fingerprint:u64 (only in format 13)] outcome
  * shardWrites := count:u32 (shardId:u64 mutations)*
  * mutations := count:u32 (1 key value deadlineMillis:i64 leaseId:u64
  *           | 2 key deadlineMillis:i64 leaseId:u64 (the value stays) | 3 range (delete))*

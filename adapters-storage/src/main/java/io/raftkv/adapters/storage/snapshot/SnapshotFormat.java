@@ -26,6 +26,7 @@ final class SnapshotFormat {
   static final byte HISTORY_PARTS = 22;
   static final byte STANDBY_PIECE = 23;
   static final byte CHECKPOINTED_LEASES = 24;
+  static final byte FINGERPRINTED_CLIENTS = 25;
   static final byte END = (byte) 255;
 
   /** The size at which a block ends, after the entry that reaches it. */

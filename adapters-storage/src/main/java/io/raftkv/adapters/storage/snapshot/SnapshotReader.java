@@ -13,6 +13,7 @@ import io.raftkv.adapters.storage.value.FileExtent;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.NewerFormatException;
 import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.dedup.ClientSession;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.hash.Sha256;
@@ -354,9 +355,9 @@ public final class SnapshotReader {
         checkOrder(SnapshotFormat.AUTH_STATE, "the directory behind the clients", block);
         block.parse(() -> into.add(AuthStateCodec.decode(payload)));
       }
-      case SnapshotFormat.CLIENTS -> {
+      case SnapshotFormat.CLIENTS, SnapshotFormat.FINGERPRINTED_CLIENTS -> {
         last = SnapshotFormat.CLIENTS;
-        block.parse(() -> into.add(client(payload)));
+        block.parse(() -> into.add(client(payload, block.type() != SnapshotFormat.CLIENTS)));
       }
       case SnapshotFormat.SHARDS -> block.parse(() -> into.add(ShardEntryCodec.entry(payload)));
       case SnapshotFormat.FLOOR -> block.parse(() -> into.compactedTo(payload.getLong()));
@@ -426,7 +427,7 @@ public final class SnapshotReader {
     }
   }
 
-  private static ClientSession client(ByteBuffer payload) {
+  private static ClientSession client(ByteBuffer payload, boolean hasFingerprints) {
     String name =
         new String(SequenceCodec.bytes(payload, payload.get() & 0xFF), StandardCharsets.US_ASCII);
     long lastSeen = payload.getLong();
@@ -435,7 +436,11 @@ public final class SnapshotReader {
         SequenceCodec.list(
             payload,
             Long.BYTES + 1,
-            in -> new ClientSession.Completed(in.getLong(), OutcomeCodec.decode(in)));
+            in ->
+                new ClientSession.Completed(
+                    in.getLong(),
+                    hasFingerprints ? in.getLong() : RequestId.NO_FINGERPRINT,
+                    OutcomeCodec.decode(in)));
     return new ClientSession(name, lastSeen, forgotten, requests);
   }
 

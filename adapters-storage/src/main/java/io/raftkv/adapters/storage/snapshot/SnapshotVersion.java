@@ -7,6 +7,7 @@ import io.raftkv.domain.BatchFormat;
 import io.raftkv.domain.access.AuthEnabled;
 import io.raftkv.domain.access.AuthEntry;
 import io.raftkv.domain.command.Command;
+import io.raftkv.domain.dedup.ClientSession;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.shard.Mutation;
 import io.raftkv.domain.shard.ShardEntry;
@@ -85,6 +86,9 @@ enum SnapshotVersion {
 
   /** Returns the least version that has everything in the state, apart from its view. */
   static SnapshotVersion leastFor(StateSource image) {
+    if (hasFingerprints(image)) {
+      return FINGERPRINTS;
+    }
     if (hasNegativeLeases(image)) {
       return NEGATIVE_LEASES;
     }
@@ -118,6 +122,15 @@ enum SnapshotVersion {
       return SnapshotFormat.CHECKPOINTED_LEASES;
     }
     return hasOwners(image) ? SnapshotFormat.OWNED_LEASES : SnapshotFormat.LEASES;
+  }
+
+  /** Returns the oldest type of block that holds the clients of the state. */
+  static byte clientBlockFor(StateSource image) {
+    return hasFingerprints(image) ? SnapshotFormat.FINGERPRINTED_CLIENTS : SnapshotFormat.CLIENTS;
+  }
+
+  private static boolean hasFingerprints(StateSource image) {
+    return image.clients().stream().anyMatch(ClientSession::hasFingerprints);
   }
 
   /** Also looks at waiting writes, of a standby or a transaction, which may outlast their lease. */

@@ -183,8 +183,9 @@ public final class SnapshotWriter {
     image.authEntries().forEach(this::add);
     endBlock(SnapshotFormat.AUTH_STATE);
     beginBlock();
-    image.clients().forEach(this::add);
-    endBlock(SnapshotFormat.CLIENTS);
+    byte clientBlock = SnapshotVersion.clientBlockFor(image);
+    image.clients().forEach(client -> add(client, clientBlock));
+    endBlock(clientBlock);
   }
 
   private void addAll(List<Changes> history) {
@@ -280,12 +281,13 @@ public final class SnapshotWriter {
     endFullBlock(SnapshotFormat.AUTH_STATE);
   }
 
-  private void add(ClientSession client) {
+  private void add(ClientSession client, byte type) {
+    boolean hasFingerprints = type == SnapshotFormat.FINGERPRINTED_CLIENTS;
     int bytes = SnapshotFormat.CLIENT_FIXED_BYTES + client.client().length();
     for (ClientSession.Completed request : client.requests()) {
-      bytes += Long.BYTES + OutcomeCodec.size(request.outcome());
+      bytes += (hasFingerprints ? 2 : 1) * Long.BYTES + OutcomeCodec.size(request.outcome());
     }
-    makeRoom(SnapshotFormat.CLIENTS, bytes);
+    makeRoom(type, bytes);
     block
         .put((byte) client.client().length())
         .put(client.client().getBytes(StandardCharsets.US_ASCII))
@@ -293,9 +295,13 @@ public final class SnapshotWriter {
         .putLong(client.forgottenUpTo())
         .putInt(client.requests().size());
     for (ClientSession.Completed request : client.requests()) {
-      OutcomeCodec.encode(request.outcome(), block.putLong(request.sequence()));
+      block.putLong(request.sequence());
+      if (hasFingerprints) {
+        block.putLong(request.fingerprint());
+      }
+      OutcomeCodec.encode(request.outcome(), block);
     }
-    endFullBlock(SnapshotFormat.CLIENTS);
+    endFullBlock(type);
   }
 
   private void makeRoom(byte type, int bytes) {

@@ -26,7 +26,8 @@
  *           | entry*          (type 1, if there are no leases)
  *           | leasedEntry*    (type 6, if there are leases; only since version 6)
  *           | authEntry*      (type 3, after all keys)
- *           | client*         (type 2, after the auth state)
+ *           | client*         (type 2, after the auth state; in version 19 type 25, in which
+ *             each sequence has a fingerprint:u64 behind it, or 0, and the name * has UUIDs)
  *           | (revision | change)*    (type 20, after all other blocks; only in version 12)
  *           | part*           (type 22, after all other blocks; only in version 14)
  * entry    := key, as in a batch  (valueLength:u32 value | reference)  version:u64

@@ -19,6 +19,7 @@ import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.changelog.GroupChanges;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
+import io.raftkv.domain.command.Fence;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
@@ -105,6 +106,8 @@ final class EveryCommandTest {
             new TxnTree(List.of(), List.of(new TxnTree.Write.Put(PUT)), List.of()), 9),
         new Command.SetDeadline(KEY, 99),
         new Command.Idempotent(ID, PUT),
+        new Command.Idempotent(ID.withFingerprint(-7), PUT),
+        new Command.Idempotent(ID.withFingerprint(7), PUT, new Fence(3, new RequestId("d", 1))),
         new Command.Authenticated(SENDER, PUT),
         new Command.Labeled(new ChangeLabel(new ChangeId(1, 2), "größer"), null, PUT),
         new Command.ChangeAccess(new AccessChange.AddRole(new NamedRole("r", List.of()))),
@@ -132,7 +135,8 @@ final class EveryCommandTest {
                 new Command.CheckpointLeases(1, 3, List.of(new Command.LeaseTime(7, 2, 50)))),
             Stream.of(new ShardCommand.KeepExpired(), new ShardCommand.RequireFences())
                 .<Command>map(Command.ShardOp::new),
-            Stream.of(recording(new Outcome.KeyNotFound())),
+            Stream.of(recording(new Outcome.KeyNotFound()))
+                .flatMap(one -> Stream.of(one, one.withoutFingerprint())),
             StandbyFormatsTest.allCommands().commands().stream(),
             StandbyFormatsTest.laterCommands().commands().stream(),
             StandbyFormatsTest.pieceCommands().commands().stream())
@@ -140,7 +144,7 @@ final class EveryCommandTest {
   }
 
   private static Command recording(Outcome outcome) {
-    var recorded = new TwoPhaseCommand.RecordedOutcome("c", 1, outcome);
+    var recorded = new TwoPhaseCommand.RecordedOutcome("c", 1, outcome, 7);
     return new Command.TwoPhaseOp(new TwoPhaseCommand.RecordOutcome(KeyRanges.NONE, recorded));
   }
 
@@ -268,7 +272,7 @@ final class EveryCommandTest {
     Outcome outcome = apply(primary, request);
     long revision = primary.view().revision();
 
-    assertEquals(outcome, primary.recall(ID.client(), ID.sequence()));
+    assertEquals(outcome, primary.recall(null, ID));
     assertEquals(outcome, apply(primary, request));
     assertEquals(revision, primary.view().revision());
   }
@@ -279,7 +283,7 @@ final class EveryCommandTest {
       if (DedupRules.isFinal(outcome)) {
         StateMachine state = newState();
         apply(state, List.of(recording(outcome)));
-        assertEquals(outcome, state.recall("c", 1));
+        assertEquals(outcome, state.recall("c", 1, 7));
       }
     }
   }

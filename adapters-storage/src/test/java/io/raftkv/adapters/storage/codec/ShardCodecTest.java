@@ -63,7 +63,7 @@ final class ShardCodecTest {
                     List.of(),
                     SECONDARY_WRITES,
                     new TwoPhaseCommand.RecordedOutcome(
-                        "c", 6, new Outcome.BatchApplied(7, List.of(8L)))),
+                        "c", 6, new Outcome.BatchApplied(7, List.of(8L)), 0)),
                 new TwoPhaseCommand.Resolve(ID, MUTATIONS),
                 new TwoPhaseCommand.Forget(ID),
                 new TwoPhaseCommand.PausePrepares(9))
@@ -136,7 +136,7 @@ final class ShardCodecTest {
     Command delete = new Command.Delete(Key.of("q"), Precondition.NONE);
     RequestId id = new RequestId("c", 2);
     TwoPhaseCommand.RecordedOutcome answer =
-        new TwoPhaseCommand.RecordedOutcome("c", 2, new Outcome.KeyNotFound());
+        new TwoPhaseCommand.RecordedOutcome("c", 2, new Outcome.KeyNotFound(), 0);
     Map<Command, String> golden =
         Map.of(
             new Command.Idempotent(id, delete, new Fence(3, null)),

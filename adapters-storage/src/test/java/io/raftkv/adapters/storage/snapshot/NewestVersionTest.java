@@ -219,4 +219,24 @@ final class NewestVersionTest {
             new Command.Put(Key.of("a"), Value.of("1"), Command.NO_DEADLINE, Precondition.NONE)));
     assertEquals(3, version(write()));
   }
+
+  @Test
+  void fingerprintsAndUuidsSurviveARestart() throws Exception {
+    Command put = new Command.Put(Key.of("a"), Value.EMPTY, Command.NO_DEADLINE, Precondition.NONE);
+    List<RequestId> ids =
+        List.of(ID.withFingerprint(5), RequestId.of(new UUID(1, 2)).withFingerprint(-6));
+    apply(new Command.Idempotent(new RequestId("c", 2), put));
+    List<Outcome> first = ids.stream().map(id -> apply(new Command.Idempotent(id, put))).toList();
+    SnapshotFolder.Stored stored = write();
+    assertEquals(19, version(stored));
+    assertFalse(hasShards(stored));
+
+    StateMachine restarted = machine();
+    StateLoader loader = restarted.loader();
+    restarted.install(loader, folder.load(stored, loader).view());
+    assertEquals(first, ids.stream().map(id -> restarted.recall(null, id)).toList());
+    for (RequestId id : ids) {
+      assertEquals(new Outcome.RequestIdReused(), restarted.recall(null, id.withFingerprint(9)));
+    }
+  }
 }

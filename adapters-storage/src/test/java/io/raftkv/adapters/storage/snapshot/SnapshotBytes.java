@@ -29,7 +29,7 @@ final class SnapshotBytes {
 
   private static final ClientSession CLIENT =
       new ClientSession(
-          "me", 1_000, 0, List.of(new ClientSession.Completed(5, new Outcome.Written(3, 1))));
+          "me", 1_000, 0, List.of(new ClientSession.Completed(5, 0, new Outcome.Written(3, 1))));
 
   private byte[] bytes;
 

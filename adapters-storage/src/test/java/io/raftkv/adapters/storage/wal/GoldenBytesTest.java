@@ -339,8 +339,8 @@ final class GoldenBytesTest {
                   0x01020304L,
                   0,
                   List.of(
-                      new ClientSession.Completed(5, new Outcome.Written(3, 1)),
-                      new ClientSession.Completed(6, new Outcome.Deleted(3, false))))),
+                      new ClientSession.Completed(5, 0, new Outcome.Written(3, 1)),
+                      new ClientSession.Completed(6, 0, new Outcome.Deleted(3, false))))),
           image.clients());
     }
     return machine;

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * node's clock.
  *
  * <p>A write can carry a request id; null means none. If an earlier write had the same id, the new
- * write is not applied and gets the outcome of the earlier one, even after a restart. If the
- * outcome cannot be determined, the write gets {@code RequestForgotten}, {@code RequestIdReused} or
- * {@code TooManyClients}.
+ * write is not applied and gets the outcome of the earlier one, even after a restart. If the ids'
+ * fingerprints or the kinds of the writes differ, it gets {@code RequestIdReused}. If the outcome
+ * cannot be determined, the write gets {@code RequestForgotten} or {@code TooManyClients}.
  */
 public interface KeyValueStore {
   /**

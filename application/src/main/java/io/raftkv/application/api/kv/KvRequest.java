@@ -87,6 +87,23 @@ public sealed interface KvRequest<R> {
       return null;
     }
 
+    /** Returns the same write under another id. A write that takes no id stays as it is. */
+    @SuppressWarnings("unchecked") // the new write has the class of this one
+    default Write<R> withId(RequestId other) {
+      Write<?> write =
+          switch (this) {
+            case Put(var put, _) -> new Put(put, other);
+            case Delete(var key, var precondition, _) -> new Delete(key, precondition, other);
+            case Batch(var changes, _) -> new Batch(changes, other);
+            case SetTimeToLive(var key, var time, _) -> new SetTimeToLive(key, time, other);
+            case Txn(var transaction, _) -> new Txn(transaction, other);
+            case OrderedTxn(var transaction, _) -> new OrderedTxn(transaction, other);
+            case DeleteRange(var deletion, _) -> new DeleteRange(deletion, other);
+            case Maintenance _ -> this;
+          };
+      return (Write<R>) write;
+    }
+
     /** Returns the leases to which the request attaches keys. */
     default Stream<Long> leases() {
       return Stream.empty();

@@ -349,9 +349,11 @@ public final class ReplicaHost implements LocalReplicas {
     long used = 0;
     long heap = 0;
     long history = 0;
+    long uuids = 0;
     for (Group group : all.keySet()) {
       used += used(group);
       heap += usedHeap(group);
+      uuids += group.stateMachine().uuidBytes();
       history += group.stateMachine().keySpace().historyBytes();
     }
     Retention total = options.retention();
@@ -370,6 +372,11 @@ public final class ReplicaHost implements LocalReplicas {
       group
           .store()
           .limitHeap(Math.max(0, options.heapQuotaBytes() - Math.max(0, heap - usedHeap(group))));
+      group
+          .store()
+          .limitUuids(
+              Math.min(options.quotaBytes(), options.heapQuotaBytes()),
+              Math.max(0, uuids - group.stateMachine().uuidBytes()));
     }
   }
 

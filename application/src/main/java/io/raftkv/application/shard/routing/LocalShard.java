@@ -205,7 +205,8 @@ public record LocalShard(LocalReplicas groups, long id, Group group) implements 
                 entries,
                 group.stateMachine().authState().revision(),
                 group.store().roomBytes(),
-                group.stateMachine().ownership().epoch()))
+                group.stateMachine().ownership().epoch(),
+                !group.store().hasRoomForUuid()))
         : new Vote.No(new WriteReply.Applied(new Outcome.TooManyKeys()));
   }
 
@@ -217,7 +218,8 @@ public record LocalShard(LocalReplicas groups, long id, Group group) implements 
         .thenApply(
             reached ->
                 new ShardResponse.StoredOutcome(
-                    state.recall(request.client(), request.sequence()), reached.refusal()));
+                    state.recall(request.client(), request.sequence(), request.fingerprint()),
+                    reached.refusal()));
   }
 
   @Override

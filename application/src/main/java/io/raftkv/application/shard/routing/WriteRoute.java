@@ -112,7 +112,12 @@ public record WriteRoute(
     }
     Map<Long, Long> asked = new HashMap<>(former);
     asked.keySet().removeAll(holders.keySet());
-    return lookupOutcomeIn(asked, groups, context, id);
+    return lookupOutcomeIn(asked, groups, context, id)
+        .thenCompose(
+            known ->
+                known.outcome() instanceof Outcome.RequestIdReused // the holder may have this one
+                    ? lookupOutcomeEverywhere(groups, context, id)
+                    : CompletableFuture.completedFuture(known));
   }
 
   /** Asks the former groups and all holders. */
@@ -124,7 +129,7 @@ public record WriteRoute(
   }
 
   /** Asks these groups, each of which has to know the epoch that is given for it. */
-  public static CompletableFuture<ShardResponse.StoredOutcome> lookupOutcomeIn(
+  private static CompletableFuture<ShardResponse.StoredOutcome> lookupOutcomeIn(
       Map<Long, Long> asked, LocalReplicas groups, RequestContext context, RequestId id) {
     CompletableFuture<ShardResponse.StoredOutcome> known =
         CompletableFuture.completedFuture(UNKNOWN);
@@ -134,16 +139,17 @@ public record WriteRoute(
           known.thenCombine(
               ShardLocator.byId(group.getKey(), groups)
                   .lookupOutcome(
-                      new ShardRequest.LookupOutcome(client, id.sequence(), group.getValue())),
+                      new ShardRequest.LookupOutcome(
+                          client, id.sequence(), group.getValue(), id.fingerprint())),
               (one, other) -> rank(one) >= rank(other) ? one : other);
     }
     return known;
   }
 
-  /** Ranks responses: one group that knows the outcome is enough. */
+  /** Ranks responses: one group that knows the outcome of this request is enough. */
   private static int rank(ShardResponse.StoredOutcome response) {
     if (response.outcome() != null) {
-      return response.outcome() instanceof Outcome.RequestForgotten ? 1 : 3;
+      return response.outcome() instanceof Outcome.Remembered ? 3 : 1;
     }
     return response.refusal() == null ? 0 : 2;
   }

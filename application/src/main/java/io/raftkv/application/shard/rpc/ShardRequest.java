@@ -94,7 +94,8 @@ public record ShardRequest(long shard, Body body) {
    * @param epoch the transfer epoch after which the group could no longer apply the request. A
    *     replica that has not come so far catches up first
    */
-  public record LookupOutcome(String client, long sequence, long epoch) implements Body {}
+  public record LookupOutcome(String client, long sequence, long epoch, long fingerprint)
+      implements Body {}
 
   /** Asks whether the group serves the keys. */
   public record CheckOwnership(KeyRange keys) implements Body {}

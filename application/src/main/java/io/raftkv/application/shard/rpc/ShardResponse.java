@@ -160,8 +160,10 @@ public sealed interface ShardResponse
    * @param authRevision as in {@link OfRead}
    * @param roomBytes the memory that the keys of the group may still take
    * @param epoch the epoch of the latest transfer of keys to the group or from it
+   * @param refusesUuids whether the group has no memory for another request with a UUID
    */
-  record Prepared(List<KeyEntry> entries, long authRevision, long roomBytes, long epoch)
+  record Prepared(
+      List<KeyEntry> entries, long authRevision, long roomBytes, long epoch, boolean refusesUuids)
       implements ShardResponse {
     public Prepared {
       entries = List.copyOf(entries);

@@ -242,14 +242,22 @@ public final class TwoPhaseCommit<R> {
       return abort(request.failed(new WriteReply.Applied(new Outcome.TooManyKeys())));
     }
     RequestId requestId = request.id();
+    return requestId == null || onlyReads || !DedupRules.isFinal(dryRun.outcome())
+        ? commit(dryRun, null)
+        : commitOnce(dryRun, requestId);
+  }
+
+  private CompletableFuture<R> commitOnce(DryRun dryRun, RequestId requestId) {
+    if (requestId.isSingleUse() && prepared(primary).refusesUuids()) {
+      return abort(request.failed(new WriteReply.Applied(new Outcome.TooManyClients())));
+    }
     return commit(
         dryRun,
-        requestId == null || onlyReads || !DedupRules.isFinal(dryRun.outcome())
-            ? null
-            : new TwoPhaseCommand.RecordedOutcome(
-                DedupRules.clientOf(authContext, requestId),
-                requestId.sequence(),
-                dryRun.outcome()));
+        new TwoPhaseCommand.RecordedOutcome(
+            DedupRules.clientOf(context.authContext(), requestId),
+            requestId.sequence(),
+            dryRun.outcome(),
+            requestId.fingerprint()));
   }
 
   /** Returns whether the results of the dry run do not fit into a reply. */

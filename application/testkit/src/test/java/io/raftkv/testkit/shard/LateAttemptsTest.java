@@ -191,7 +191,7 @@ final class LateAttemptsTest extends ShardsTestCase {
     groups.fail(shard, _ -> null);
     RangeDeletionReply retry = store().deleteRange(EVERYTHING, ID).join();
     assertEquals(4, assertInstanceOf(RangeDeletionReply.Done.class, retry).keys());
-    assertNotNull(state(shard).recall(ID.client(), ID.sequence()));
+    assertNotNull(state(shard).recall(null, ID));
   }
 
   @Test

@@ -23,6 +23,7 @@ import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
 import java.util.List;
 import java.util.Queue;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
@@ -175,5 +176,60 @@ final class ShardRetriesTest extends ShardsTestCase {
     }
     assertInstanceOf(RangeDeletionReply.Done.class, store().deleteRange(EVERYTHING, ID).join());
     assertEquals(merges ? List.of() : List.of("m2"), keys());
+  }
+
+  private static RequestId id(boolean isUuid, long fingerprint) {
+    return (isUuid ? RequestId.of(new UUID(1, 2)) : ID).withFingerprint(fingerprint);
+  }
+
+  @ParameterizedTest(name = "a UUID: {0}")
+  @ValueSource(booleans = {false, true})
+  void aReusedIdIsAppliedOrRefusedAndEachRetryGetsItsOwnOutcome(boolean isUuid)
+      throws InterruptedException {
+    WriteReply reused = new WriteReply.Applied(new Outcome.RequestIdReused());
+    long shard = split(range("m", "n"));
+    split(range("x", "y"));
+    WriteReply first = store().put(set("m1"), id(isUuid, 1)).join();
+    WriteReply second = store().put(set("a"), id(isUuid, 2)).join();
+    assertEquals(reused, store().put(set("m2"), id(isUuid, 3)).join());
+    assertEquals(reused, store().batch(List.of(set("m2"), set("x1")), id(isUuid, 4)).join());
+    assertEquals(
+        new RangeDeletionReply.Stopped(0, reused),
+        store().deleteRange(EVERYTHING, id(isUuid, 5)).join());
+
+    merge(shard);
+    assertEquals(first, store().put(set("m1"), id(isUuid, 1)).join());
+    assertEquals(second, store().put(set("a"), id(isUuid, 2)).join());
+    assertEquals(reused, store().put(set("m2"), id(isUuid, 3)).join());
+    assertEquals(List.of("a", "m1"), keys());
+  }
+
+  @ParameterizedTest(name = "a UUID: {0}")
+  @ValueSource(booleans = {false, true})
+  void aTransactionOverShardsHasItsFingerprint(boolean isUuid) throws InterruptedException {
+    split(range("m", "n"));
+    List<Command.Change> changes = List.of(set("a"), set("m1"));
+    WriteReply first = store().batch(changes, id(isUuid, 1)).join();
+
+    assertEquals(first, store().batch(changes, id(isUuid, 1)).join());
+    assertEquals(
+        new WriteReply.Applied(new Outcome.RequestIdReused()),
+        store().batch(List.of(set("b"), set("m2")), id(isUuid, 2)).join());
+  }
+
+  @Test
+  void aDeletionWithAUuidTakesThePlaceOfNoClient() throws InterruptedException {
+    putAll("a", "m1");
+    split(range("m", "n"));
+    RangeDeletionReply first = store().deleteRange(EVERYTHING, id(true, 1)).join();
+    putAll("a", "m1");
+
+    assertEquals(first, store().deleteRange(EVERYTHING, id(true, 1)).join());
+    assertEquals(
+        new RangeDeletionReply.Stopped(0, new WriteReply.Applied(new Outcome.RequestIdReused())),
+        store().deleteRange(new RangeDeletion(range("a", "b")), id(true, 2)).join());
+    assertEquals(List.of("a", "m1"), keys());
+    assertEquals(
+        groups.first().stateMachine().uuidBytes(), groups.first().stateMachine().requestBytes());
   }
 }

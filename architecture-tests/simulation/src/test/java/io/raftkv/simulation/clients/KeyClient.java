@@ -1,5 +1,7 @@
 package io.raftkv.simulation.clients;
 
+import io.raftkv.application.api.kv.KvRequest;
+import io.raftkv.domain.command.RequestId;
 import io.raftkv.simulation.cluster.Server;
 import io.raftkv.simulation.engine.RareEvent;
 import io.raftkv.simulation.model.Operation;
@@ -10,7 +12,7 @@ import java.util.List;
 
 /**
  * Reads and writes keys. It retries writes that have an id at other nodes, also long after their
- * reply.
+ * reply. Now and then it sends another write under a used id.
  */
 final class KeyClient implements Client {
   /** The number of writes that the client may repeat. The store remembers more of each client. */
@@ -44,8 +46,13 @@ final class KeyClient implements Client {
           .forEach(operation -> workload.attemptInBackground(operation, server));
     }
     Duration timeToLive = Duration.ofMillis(workload.random.between(100, 8_000));
-    Operation operation =
-        workload.judge.invoke(user, requests.next(server.clock(), timeToLive), timeToLive);
+    RequestId used =
+        !repeatable.isEmpty() && workload.random.chance(0.04) ? repeatable.getLast().id() : null;
+    KvRequest<?> request =
+        used == null
+            ? requests.next(server.clock(), timeToLive)
+            : requests.reusing(used, server.clock(), timeToLive);
+    Operation operation = workload.judge.invoke(user, request, timeToLive);
     workload.attempt(operation, server);
     if (operation.mayBeRepeated()) {
       for (int retries = workload.random.nextInt(4);

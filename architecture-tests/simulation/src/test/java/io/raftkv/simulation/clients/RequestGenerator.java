@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -33,7 +34,7 @@ final class RequestGenerator {
   private final Workload workload;
   private final SeededRandom random;
   private final SimulatedUser user;
-  private final String name;
+  private final long number;
   private long sequence;
 
   // The request that is being drawn.
@@ -44,17 +45,17 @@ final class RequestGenerator {
     this.workload = workload;
     this.random = workload.random;
     this.user = user;
-    this.name = "c" + workload.nextNumber();
+    this.number = workload.nextNumber();
   }
 
   /** Draws a request for a node with this clock. */
   KvRequest<?> next(InstantSource clock, Duration timeToLive) {
     unwritten.clear();
-    IntStream.range(0, workload.settings.keys()).forEach(number -> unwritten.add(user.key(number)));
+    IntStream.range(0, workload.settings.keys()).mapToObj(user::key).forEach(unwritten::add);
     // A deadline is right only for the node whose clock gave it, so such a request is sent once.
     boolean expires = random.chance(0.1);
     deadlineMillis = expires ? clock.millis() + timeToLive.toMillis() : Command.NO_DEADLINE;
-    RequestId id = !expires && random.chance(0.6) ? new RequestId(name, ++sequence) : null;
+    RequestId id = !expires && random.chance(0.6) ? nextId() : null;
     int kind = random.nextInt(user == SimulatedUser.GUEST ? 90 : 100); // a scope cuts ranges
     if (kind < 35) {
       return new KvRequest.Put(put(true, valueBytes()), id);
@@ -86,6 +87,24 @@ final class RequestGenerator {
     }
     return new KvRequest.DeleteRange(
         new RangeDeletion(List.of(range()), random.oneOf(0, 100), random.oneOf(0, 1 << 20)), id);
+  }
+
+  /** Returns a new id, of which every third is a UUID. The sequence serves as the fingerprint. */
+  private RequestId nextId() {
+    RequestId id =
+        ++sequence % 3 == 0
+            ? RequestId.of(new UUID(number, sequence))
+            : new RequestId("c" + number, sequence);
+    return id.withFingerprint(sequence);
+  }
+
+  /** Draws another write under a used id, as a client does that has lost count. */
+  KvRequest<?> reusing(RequestId used, InstantSource clock, Duration timeToLive) {
+    while (true) {
+      if (next(clock, timeToLive) instanceof KvRequest.Write<?> write && write.id() != null) {
+        return write.withId(used.withFingerprint(write.id().fingerprint()));
+      }
+    }
   }
 
   private <T> List<T> some(int least, int most, Supplier<T> one) {

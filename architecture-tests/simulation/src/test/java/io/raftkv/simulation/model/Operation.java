@@ -1,6 +1,7 @@
 package io.raftkv.simulation.model;
 
 import io.raftkv.application.api.kv.KvRequest;
+import io.raftkv.domain.command.RequestId;
 import io.raftkv.simulation.engine.Simulator;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +64,11 @@ public final class Operation {
   }
 
   public boolean mayBeRepeated() {
-    return request instanceof KvRequest.Write<?> write && write.id() != null;
+    return id() != null;
+  }
+
+  public @Nullable RequestId id() {
+    return request instanceof KvRequest.Write<?> write ? write.id() : null;
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.simulation.engine.RareEvent;
 import io.raftkv.simulation.engine.Simulator;
@@ -70,7 +71,12 @@ final class WriteRules {
   private void noteFailure(
       Operation operation, KvRequest.Write<?> request, @Nullable WriteReply why) {
     operation.attemptsInDoubt -= why instanceof WriteReply.Unknown ? 0 : 1;
-    if (why instanceof WriteReply.Applied(Outcome outcome)) {
+    if (why instanceof WriteReply.Applied(Outcome.RequestIdReused _)) {
+      simulator.count(RareEvent.REUSED_ID_REFUSED);
+      simulator.check(
+          operation.step == null && sharesId(operation),
+          () -> operation + " is a true retry, and is refused");
+    } else if (why instanceof WriteReply.Applied(Outcome outcome)) {
       simulator.check(
           outcome instanceof Outcome.TooManyClients
               || (outcome instanceof Outcome.LeaseNotFound
@@ -87,6 +93,16 @@ final class WriteRules {
       simulator.count(RareEvent.REVOKED_RIGHT_DENIED);
       simulator.check(operation.user == SimulatedUser.GUEST, () -> operation + " is denied");
     }
+  }
+
+  /** Returns whether another request has had the same id. */
+  private boolean sharesId(Operation operation) {
+    RequestId own = Objects.requireNonNull(operation.id());
+    return operations.stream()
+        .map(Operation::id)
+        .anyMatch(
+            id ->
+                id != null && !id.equals(own) && id.withFingerprint(own.fingerprint()).equals(own));
   }
 
   private void check(Operation operation, Observation observation) {

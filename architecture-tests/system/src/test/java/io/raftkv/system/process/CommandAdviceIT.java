@@ -291,7 +291,7 @@ final class CommandAdviceIT {
           put to v; POST /copy {"key":"k","to":"to"} | delete that key | delete to; ^
           POST /txn {"then":[{"op":"txn"}]} | is for ordered | POST /txn {"ordered":true,"then":[{"op":"txn"}]}
           POST /txn {"ordered":true,"then":[{"op":"delete_range","prefix":""}]} | to do that, add | POST /txn {"ordered":true,"then":[{"op":"delete_range","prefix":"","all":true}]}
-          PUT /keys/k v Idempotency-Key c/1; POST /txn {"then":[{"op":"delete","key":"k"}]} Idempotency-Key c/1 | a new sequence | ^0
+          PUT /keys/k v Idempotency-Key c/1; POST /txn {"then":[{"op":"delete","key":"k"}]} Idempotency-Key c/1 | a new UUID | ^0
           """)
   void kvcliSaysHowToCorrectACommand(String commands, String advice, String cure) {
     follow("put k v; " + commands, advice, cure);

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -71,6 +72,7 @@ final class ReleaseRecorder {
         put(client, key, "filler", FILLER);
       }
       writeChange(client, key, "behind the snapshot");
+      writeOnce(client, key, 1);
       put(client, key, "filler", "small again");
       put(client, key, "torn", "y".repeat(4_000));
       server.killHard();
@@ -98,6 +100,9 @@ final class ReleaseRecorder {
       writeChange(node.client(), key, "in the snapshot");
       checkpointLeases(node.client(), key);
       attachToNegativeLease(node.client(), key);
+      writeOnce(node.client(), key, 1);
+      assertEquals(19, backup(node.client(), key)[7]);
+      writeOnce(node.client(), key, 2);
       writeChange(node.client(), key, "behind the snapshot");
       put(node.client(), key, "behind", "the snapshot");
       node.process().killHard();
@@ -136,6 +141,13 @@ final class ReleaseRecorder {
     post(client, key, "/leases", "{\"ttl\":\"8760h\",\"id\":\"ffffffffffffffe6\"}");
     assertEquals(17, backup(client, key)[7]);
     put(client, key, "negative?lease=ffffffffffffffe6", "until the lease ends");
+  }
+
+  /** Writes with both kinds of idempotency keys, in batches of format 13. */
+  private static void writeOnce(ServerClient client, String key, int number) throws IOException {
+    for (String id : List.of("job-7/" + number, new UUID(7, number).toString())) {
+      put(client, key, "once", "done", "Idempotency-Key", id);
+    }
   }
 
   /** Records a restored server. Its log continues the backup at later revisions. */
@@ -193,7 +205,11 @@ final class ReleaseRecorder {
       {"op":"put","key":"moved/both","value":"%s"}]}
     """
             .formatted(prefix, prefix);
-    assertEquals(200, client.call("POST", "/batch", batch).status());
+    assertEquals(
+        200,
+        client
+            .call("POST", "/batch", batch, "Idempotency-Key", UUID.randomUUID().toString())
+            .status());
   }
 
   /** Gives the keys with the prefix a shard, and returns its number once it serves them. */
@@ -290,7 +306,6 @@ final class ReleaseRecorder {
     putBytes(server, key, new byte[] {0, (byte) 0xff, '/'}, new byte[] {(byte) 0x80});
     put(client, key, "session?ttl=10m", "lapses");
     put(client, key, "lease?ttl=876000h", "stays");
-    put(client, key, "once", "done", "Idempotency-Key", "job-7/1");
     post(client, key, "/admin/snapshot", "");
     put(client, key, "plain", "hello again");
     post(client, key, "/keys/counter/cas", "{\"expected_version\":0,\"new_value\":\"1\"}");

@@ -1,5 +1,6 @@
 package io.raftkv.client.testing;
 
+import com.google.protobuf.Message;
 import io.raftkv.protocol.v1.RequestId;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,34 +14,42 @@ import java.util.function.Supplier;
 final class FakeClientTable {
   private static final int REQUESTS_PER_CLIENT = 128;
 
+  /** A request, and its response or its refusal. */
+  private record Completed(Message request, Object outcome) {}
+
   private static final class Remembered {
-    private final TreeMap<Long, Object> outcomes = new TreeMap<>(); // a response or a refusal
+    private final TreeMap<Long, Completed> outcomes = new TreeMap<>();
     private long forgotten;
   }
 
   private final Map<String, Remembered> clients = new HashMap<>();
 
-  /** Applies a write, or returns its first outcome if the request id is known. */
-  <R> R once(RequestId id, Class<R> kind, Supplier<R> write) {
+  /** Applies a write, or returns its first outcome if the same request was sent before. */
+  <R> R once(RequestId id, Message request, Class<R> kind, Supplier<R> write) {
     if (id.getSequence() == 0) {
       return write.get();
     }
     Remembered client = clients.computeIfAbsent(id.getClient(), absent -> new Remembered());
-    Object outcome = client.outcomes.get(id.getSequence());
-    if (outcome == null) {
+    Completed first = client.outcomes.get(id.getSequence());
+    if (first == null) {
       if (id.getSequence() <= client.forgotten) {
         throw FakeRefusal.forgotten(client.forgotten);
       }
-      outcome = outcome(write);
-      client.outcomes.put(id.getSequence(), outcome);
+      first = new Completed(request, outcome(write));
+      client.outcomes.put(id.getSequence(), first);
       if (client.outcomes.size() > REQUESTS_PER_CLIENT) {
         client.forgotten = client.outcomes.pollFirstEntry().getKey();
       }
     }
-    if (outcome instanceof FakeRefusal failure) {
+    if (!first.request().equals(request)) {
+      throw FakeRefusal.conflict(
+          "idempotency_key_reused",
+          "this idempotency key was used for another request, so this one was not applied");
+    }
+    if (first.outcome() instanceof FakeRefusal failure) {
       throw failure;
     }
-    return kind.cast(outcome);
+    return kind.cast(first.outcome());
   }
 
   private static Object outcome(Supplier<?> write) {

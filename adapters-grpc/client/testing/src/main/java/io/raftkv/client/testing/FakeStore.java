@@ -95,6 +95,7 @@ final class FakeStore {
     long deadline = deadline(request.getTtlMillis());
     return clientTable.once(
         request.getRequestId(),
+        request,
         PutResponse.class,
         () -> {
           check(request.getPrecondition(), keys.get(key));
@@ -109,6 +110,7 @@ final class FakeStore {
     ByteString key = key(request.getKey());
     return clientTable.once(
         request.getRequestId(),
+        request,
         DeleteResponse.class,
         () -> {
           check(request.getPrecondition(), keys.get(key));
@@ -126,6 +128,7 @@ final class FakeStore {
     checkConfirmed(range, request.getAll());
     return clientTable.once(
         request.getRequestId(),
+        request,
         DeleteRangeResponse.class,
         () -> {
           DeleteRangeResponse.Builder response = DeleteRangeResponse.newBuilder();
@@ -161,6 +164,7 @@ final class FakeStore {
   OrderedTxnResponse orderedTxn(OrderedTxnRequest request) {
     return clientTable.once(
         request.getRequestId(),
+        request,
         OrderedTxnResponse.class,
         () -> new FakeOrderedTxn(this, request.getTxn()).run());
   }
@@ -195,6 +199,7 @@ final class FakeStore {
     long deadline = deadline(request.getTtlMillis());
     return clientTable.once(
         request.getRequestId(),
+        request,
         SetTtlResponse.class,
         () -> {
           Stored now = keys.get(key);
@@ -219,7 +224,8 @@ final class FakeStore {
     }
     request.getThenList().forEach(FakeStore::check);
     request.getOtherwiseList().forEach(FakeStore::check);
-    return clientTable.once(request.getRequestId(), TxnResponse.class, () -> apply(request));
+    return clientTable.once(
+        request.getRequestId(), request, TxnResponse.class, () -> apply(request));
   }
 
   private static void check(Operation operation) {

@@ -6,6 +6,7 @@ import io.raftkv.adapters.http.message.PercentDecoding;
 import io.raftkv.adapters.http.message.Query;
 import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.syntax.Fingerprint;
 import io.raftkv.application.syntax.Revisions;
 import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.Key;
@@ -17,6 +18,7 @@ import io.undertow.util.Headers;
 import io.undertow.util.HttpString;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -82,8 +84,11 @@ public final class RequestParser {
     return element.has(name) || element.has(name + "_base64");
   }
 
-  /** Returns the id by which a retry of the request is recognised, or null if it has none. */
-  public static @Nullable RequestId id(HttpCall call) {
+  /**
+   * Returns the id by which a retry of the request is recognised, or null if it has none. Its
+   * fingerprint covers the route, the key, the parameters, the conditions and the body.
+   */
+  public static @Nullable RequestId id(HttpCall call, byte[] body) {
     HeaderValues given = call.requestHeaders().get(IDEMPOTENCY_KEY);
     if (given == null) {
       return null;
@@ -96,7 +101,18 @@ public final class RequestParser {
               + RequestId.CLIENT_CHARS_MAX
               + " letters, digits, dots, dashes, colons or underscores, and a number from 1");
     }
-    return id;
+    Fingerprint fingerprint = new Fingerprint(id).add(call.name()).add(call.rawKey()).add(body);
+    for (HttpString condition : List.of(Headers.IF_MATCH, Headers.IF_NONE_MATCH)) {
+      HeaderValues tags = call.requestHeaders().get(condition);
+      fingerprint.add(tags == null ? "" : String.join(",", tags));
+    }
+    call.query().sorted().forEach((name, value) -> fingerprint.add(name).add(value));
+    return fingerprint.id();
+  }
+
+  /** Works as the other method, for a request without a body. */
+  public static @Nullable RequestId id(HttpCall call) {
+    return id(call, new byte[0]);
   }
 
   public static ReadConsistency consistency(Query query) {

@@ -9,7 +9,6 @@ import io.raftkv.adapters.http.routes.common.RequestParser;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
-import io.raftkv.domain.command.RequestId;
 import java.util.List;
 import java.util.Set;
 
@@ -26,10 +25,9 @@ public final class BatchRoute {
 
   public void post(HttpCall call) {
     Preconditions.refuse(call.requestHeaders());
-    RequestId id = RequestParser.id(call);
-    KeyDetailRoutes.parseBody(
+    KeyDetailRoutes.parseWrite(
         call,
-        body -> {
+        (body, id) -> {
           List<Command.Change> changes = changes(call, body);
           call.await(
               call.store().batch(changes, id),

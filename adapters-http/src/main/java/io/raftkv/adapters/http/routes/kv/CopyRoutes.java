@@ -11,6 +11,7 @@ import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.adapters.http.routes.common.Preconditions;
 import io.raftkv.adapters.http.routes.common.RequestParser;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.kv.ReadReply;
 import io.raftkv.application.budget.ResponseSizes;
 import io.raftkv.application.budget.ResponseValues;
 import io.raftkv.application.problem.Problem;
@@ -18,12 +19,14 @@ import io.raftkv.application.problem.Problems;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.undertow.util.Methods;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@code POST /copy} and {@code POST /rename}. A client's own transaction could neither hold the
@@ -69,26 +72,59 @@ public final class CopyRoutes {
     if (from.equals(to)) {
       throw RequestException.badRequest("duplicate_key", "the new name is the same as the old one");
     }
+    RequestId id = RequestParser.id(call, bytes);
+    List<Key> written = renames ? List.of(to, from) : List.of(to);
     call.awaitOnWorker(
         call.reservation()
             .read(() -> KeyRoutes.read(call, from), ResponseSizes::of, ResponseValues::of),
         granted -> {
-          VersionedValue found = KeyRoutes.found(call, LongResponses.granted(granted));
+          ReadReply read = LongResponses.granted(granted);
+          if (read instanceof ReadReply.NotFound) {
+            unlessDone(call, id, written, () -> KeyRoutes.found(call, read));
+            return;
+          }
+          VersionedValue found = KeyRoutes.found(call, read);
           if (found == null) {
             return;
           }
           if (expected >= 0 && expected != found.modRevision()) {
             Outcome changed =
                 new Outcome.PreconditionFailed(0, found.version(), found.modRevision());
-            throw RequestException.of(Problems.of(new WriteReply.Applied(changed)));
+            RequestException error =
+                RequestException.of(Problems.of(new WriteReply.Applied(changed)));
+            unlessDone(call, id, written, () -> call.fail(error));
+            return;
           }
           Command.Change put = put(call, to, found);
           Command.Change delete =
               new Command.Delete(from, new Precondition.RevisionIn(List.of(found.modRevision())));
           call.awaitOnWorker(
-              call.store()
-                  .batch(renames ? List.of(put, delete) : List.of(put), RequestParser.id(call)),
+              call.store().batch(renames ? List.of(put, delete) : List.of(put), id),
               reply -> respond(call, reply, found.lease() != 0));
+        });
+  }
+
+  /**
+   * Fails a request whose old key is gone or has changed, unless an earlier attempt has succeeded.
+   * A batch on the same keys, whose conditions never hold, gets the outcome of that attempt.
+   */
+  private static void unlessDone(
+      HttpCall call, @Nullable RequestId id, List<Key> keys, Runnable fail) {
+    if (id == null) {
+      fail.run();
+      return;
+    }
+    Precondition never = new Precondition.RevisionIn(List.of());
+    List<Command.Change> changes =
+        keys.stream().<Command.Change>map(key -> new Command.Delete(key, never)).toList();
+    call.awaitOnWorker(
+        call.store().batch(changes, id),
+        reply -> {
+          if (reply instanceof WriteReply.Applied(Outcome.PreconditionFailed _)) {
+            fail.run();
+          } else {
+            respond(call, reply, false);
+          }
         });
   }
 
@@ -104,7 +140,8 @@ public final class CopyRoutes {
   private static void respond(HttpCall call, WriteReply reply, boolean isLeased) {
     call.responseHeaders().remove(KeyRoutes.REVISION); // that of the read
     if (reply instanceof WriteReply.Applied(Outcome.PreconditionFailed failed)
-        && failed.change() == 0) {
+        && failed.change() == 0
+        && failed.currentVersion() > 0) {
       throw new RequestException(
           409,
           "key_exists",

@@ -20,7 +20,6 @@ import io.raftkv.application.api.admin.StoreStatistics;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
-import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
@@ -89,7 +88,6 @@ public final class ImportRoutes {
 
   private void write(HttpCall call) {
     Preconditions.refuse(call.requestHeaders());
-    RequestId id = RequestParser.id(call);
     HttpOptions options = call.options();
     int decodedBytes = Math.max(options.maxRequestBytes() + options.maxKeyBytes(), etcdBytes(call));
     call.body(
@@ -100,7 +98,8 @@ public final class ImportRoutes {
                 bytes,
                 body ->
                     call.await(
-                        call.store().batch(List.of(change(call, body)), id),
+                        call.store()
+                            .batch(List.of(change(call, body)), RequestParser.id(call, bytes)),
                         reply ->
                             KeyRoutes.applied(call, reply, outcome -> respond(call, outcome)))));
   }

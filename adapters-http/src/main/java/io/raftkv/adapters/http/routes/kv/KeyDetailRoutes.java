@@ -24,6 +24,7 @@ import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.time.GoDuration;
 import java.time.Duration;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -179,9 +180,14 @@ public record KeyDetailRoutes(Deadlines deadlines) {
 
   public void compareAndSet(HttpCall call) {
     Preconditions.refuse(call.requestHeaders());
-    RequestId id = RequestParser.id(call);
     Key key = RequestParser.key(call);
-    parseBody(call, body -> compareAndSet(call, key, body, id));
+    parseWrite(call, (body, id) -> compareAndSet(call, key, body, id));
+  }
+
+  /** Receives and parses the JSON body of a write, then continues with it and the write's id. */
+  static void parseWrite(HttpCall call, BiConsumer<JsonNode, @Nullable RequestId> then) {
+    call.body(
+        bytes -> parseBody(call, bytes, body -> then.accept(body, RequestParser.id(call, bytes))));
   }
 
   /** Receives and parses a JSON body, then continues with it. Parses a long body on a worker. */

@@ -48,7 +48,6 @@ public final class KeyRoutes {
   }
 
   public void put(HttpCall call) {
-    RequestId id = RequestParser.id(call);
     Key key = RequestParser.key(call);
     Duration ttl = RequestParser.timeToLive(call.query().get("ttl"));
     long lease = LeaseId.parseOptional(call.query().get("lease"));
@@ -56,7 +55,14 @@ public final class KeyRoutes {
     call.body(
         bytes ->
             call.await(
-                put(call, key, Value.wrap(bytes), ttl, precondition, lease, id),
+                put(
+                    call,
+                    key,
+                    Value.wrap(bytes),
+                    ttl,
+                    precondition,
+                    lease,
+                    RequestParser.id(call, bytes)),
                 reply -> applied(call, reply, outcome -> written(call, outcome))));
   }
 

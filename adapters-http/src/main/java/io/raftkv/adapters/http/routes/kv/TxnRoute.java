@@ -16,7 +16,6 @@ import io.raftkv.application.api.kv.TxnReply;
 import io.raftkv.application.api.kv.TxnReply.Result;
 import io.raftkv.application.budget.ResponseValues;
 import io.raftkv.application.problem.Problems;
-import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.mvcc.VersionedValue;
 import java.io.IOException;
 import java.util.List;
@@ -47,11 +46,10 @@ public final class TxnRoute {
 
   public void post(HttpCall call) {
     Preconditions.refuse(call.requestHeaders());
-    RequestId id = RequestParser.id(call);
-    KeyDetailRoutes.parseBody(
+    KeyDetailRoutes.parseWrite(
         call,
-        BODY_FIELDS,
-        body -> {
+        (body, id) -> {
+          RequestParser.refuseUnknown(body, BODY_FIELDS);
           if (RequestParser.flag(body, "ordered")) {
             orderedJson.run(call, orderedOperations.transaction(call, body), id);
           } else {

@@ -101,4 +101,15 @@ final class CopyRoutesTest extends LockedTestCase {
       }
     }
   }
+
+  @Test
+  void aRetriedRenameSucceedsAlthoughTheOldKeyIsGone() throws IOException {
+    put("/keys/a", "1", AS_ADMIN);
+    String headers = AS_ADMIN + "\r\nIdempotency-Key: c/";
+    assertEquals(204, ask("/rename", "{'key':'a','to':'b'}", headers + 1).status());
+    assertEquals(204, ask("/rename", "{'key':'a','to':'b'}", headers + 1).status());
+    assertError(422, "idempotency_key_reused", ask("/rename", "{'key':'a','to':'c'}", headers + 1));
+    assertError(404, "key_not_found", ask("/rename", "{'key':'a','to':'b'}", headers + 2));
+    assertStore("[b]", 2);
+  }
 }

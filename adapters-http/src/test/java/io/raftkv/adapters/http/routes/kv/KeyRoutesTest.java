@@ -287,19 +287,39 @@ final class KeyRoutesTest extends HttpTestCase {
   @Test
   void retryOfAFailedPreconditionFailsAgain() throws IOException {
     String id = "Idempotency-Key: c/1";
-    assertError(412, "precondition_failed", put("/keys/a", "1", id, "If-Match: \"7\""));
+    assertError(412, "precondition_failed", put("/keys/a", "1", id, "If-Match: \"1\""));
     put("/keys/a", "0");
     assertError(412, "precondition_failed", put("/keys/a", "1", id, "If-Match: \"1\""));
   }
 
-  @Test
-  void idempotencyKeyCannotBeReusedForAnotherKindOfRequest() throws IOException {
-    put("/keys/a", "1", "Idempotency-Key: c/1");
-    assertError(
-        409,
-        "idempotency_key_reused",
-        http.call("DELETE", "/keys/a", NO_BODY, "Idempotency-Key: c/1"));
-    assertEquals("1", get("/keys/a").text());
+  @ParameterizedTest
+  @ValueSource(strings = {"c/1", "8e03978e-40d5-43e8-bc93-6894a57f9324"})
+  void anotherRequestUnderAUsedIdempotencyKeyIsRefused(String key) throws IOException {
+    String id = "Idempotency-Key: " + key;
+    put("/keys/a/b?ttl=1h", "1", id);
+    for (RawHttp.Response other :
+        List.of(
+            put("/keys/a/c?ttl=1h", "1", id),
+            put("/keys/a/b?ttl=1h", "2", id),
+            put("/keys/a/b?ttl=2h", "1", id),
+            put("/keys/a/b", "1", id),
+            put("/keys/a/b?ttl=1h", "1", id, "If-Match: *"),
+            post("/keys/a/b/cas", "{\"expected_version\":1,\"new_value\":\"2\"}", id),
+            http.call("DELETE", "/keys/a/b", NO_BODY, id))) {
+      assertError(422, "idempotency_key_reused", other);
+    }
+    server.millis.addAndGet(5_000);
+    assertEquals("\"1\"", put("/keys/a%2Fb?_=7&ttl=1h", "1", id).header("ETag"));
+    assertEquals("1", get("/keys/a/b").header("X-Raft-Revision"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"/batch,operations", "/txn,then"})
+  void anotherBodyUnderAUsedIdempotencyKeyIsRefused(String path, String list) throws IOException {
+    String body = "{\"" + list + "\":[{\"op\":\"put\",\"key\":\"a\",\"value\":\"1\"}]}";
+    String id = "Idempotency-Key: c/1";
+    assertEquals(post(path, body, id).text(), post(path, body, id).text());
+    assertError(422, "idempotency_key_reused", post(path, body.replace('1', '2'), id));
   }
 
   @Test
@@ -308,7 +328,7 @@ final class KeyRoutesTest extends HttpTestCase {
       assertEquals(201, put("/keys/a", "v" + i, "Idempotency-Key: c/" + i).status());
     }
     assertError(409, "idempotency_key_expired", put("/keys/a", "x", "Idempotency-Key: c/2"));
-    assertEquals(201, put("/keys/a", "x", "Idempotency-Key: c/3").status());
+    assertEquals(201, put("/keys/a", "v3", "Idempotency-Key: c/3").status());
     assertEquals("v130", get("/keys/a").text());
   }
 

@@ -101,8 +101,7 @@ final class PrefixDeletionRouteTest extends LockedTestCase {
     putAll("a/3");
     assertEquals(first.text(), delete("/keys?prefix=a/", AS_ADMIN, id).text());
     assertEquals("[\"a/3\"]", keys());
-    assertError(
-        409, "idempotency_key_reused", delete("/keys/a%2F3", AS_ADMIN, "Idempotency-Key: c/1"));
+    assertError(422, "idempotency_key_reused", delete("/keys?prefix=a", AS_ADMIN, id));
   }
 
   @Test

@@ -292,7 +292,7 @@ final class DumpPrinterTest {
   }
 
   private static List<TwoPhaseCommand> twoPhaseCommands() {
-    var outcome = new TwoPhaseCommand.RecordedOutcome("c\n1", 2, new Outcome.Written(3, 4));
+    var outcome = new TwoPhaseCommand.RecordedOutcome("c\n1", 2, new Outcome.Written(3, 4), 0);
     return List.of(
         new TwoPhaseCommand.Prepare(ID, 2, KeyRanges.ALL),
         new TwoPhaseCommand.Commit(ID, List.of(), List.of(), null),

@@ -136,7 +136,7 @@ public final class EtcdErrors {
           case UNAUTHENTICATED -> Status.UNAUTHENTICATED;
           case FORBIDDEN -> Status.PERMISSION_DENIED;
           case NOT_FOUND -> Status.NOT_FOUND;
-          case CONFLICT, PRECONDITION_FAILED -> Status.FAILED_PRECONDITION;
+          case CONFLICT, REUSED_ID, PRECONDITION_FAILED -> Status.FAILED_PRECONDITION;
           case COMPACTED, FUTURE_REVISION -> Status.OUT_OF_RANGE;
           case TOO_MANY, NO_ROOM -> Status.RESOURCE_EXHAUSTED;
           case UNAVAILABLE, OUTCOME_UNKNOWN -> Status.UNAVAILABLE;
