@@ -192,6 +192,7 @@ public final class Dispatcher implements HttpHandler {
           }
           if (entry.refusesUnknownParameters()) {
             call.query().refuseUnknown(entry.parameters(), call.name());
+            call.refuseUnusedBody();
           }
           entry.action().handle(call);
         });

@@ -30,6 +30,7 @@ import io.undertow.util.HttpString;
 import io.undertow.util.Methods;
 import io.undertow.util.SameThreadExecutor;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -55,6 +56,7 @@ public final class HttpCall {
 
   static final String JSON = "application/json";
   private static final byte[] NO_BYTES = {};
+  private static final byte[] EMPTY_OBJECT = {'{', '}'};
 
   private static final Logger LOG = LogManager.getLogger(HttpCall.class);
 
@@ -311,6 +313,42 @@ public final class HttpCall {
           bytes ->
               AuthHandler.confirm(this, admission, coming.wasAwaited(), () -> then.accept(bytes)));
     }
+  }
+
+  /** Continues unless the request has a body, whose sender expects more than the route does. */
+  public void withoutBody(Runnable then) {
+    if (isQueryFromBody) {
+      then.run();
+      return;
+    }
+    body(
+        bytes -> {
+          // Libraries for JSON send {} for no body. In a PUT, that may be the value of a key.
+          boolean isPut = exchange.getRequestMethod().equals(Methods.PUT);
+          if (bytes.length > 0 && (isPut || !Arrays.equals(bytes, EMPTY_OBJECT))) {
+            throw takesNoBody();
+          }
+          then.run();
+        });
+  }
+
+  /**
+   * Refuses a GET or DELETE with a form or JSON, whose prefix or condition would be ignored. The
+   * head decides that, so that no response waits for a body that nobody needs.
+   */
+  void refuseUnusedBody() {
+    HttpString method = exchange.getRequestMethod();
+    if (bodyLength > EMPTY_OBJECT.length
+        && (method.equals(Methods.GET) || method.equals(Methods.DELETE))
+        && requestHeaders().contains(Headers.CONTENT_TYPE)) {
+      throw takesNoBody();
+    }
+  }
+
+  private RequestException takesNoBody() {
+    return RequestException.badRequest(
+        "invalid_request",
+        name() + " takes no body; send parameters in the query" + route.endingHint());
   }
 
   private RequestBody unread() {

@@ -128,11 +128,14 @@ public final class Route {
    * their key. The text is empty if the route has no such word.
    */
   public String endingHint() {
-    return withSlashes && !template.endsWith("}")
-        ? "; if the key itself ends in "
-            + template.substring(template.lastIndexOf('/'))
-            + ", write that slash as %2F"
+    return withSlashes && !ending().isEmpty()
+        ? "; if the key itself ends in " + ending() + ", write that slash as %2F"
         : "";
+  }
+
+  /** Returns the text behind the variable of a route that has one, such as {@code /ttl}. */
+  public String ending() {
+    return template.substring(template.indexOf('}') + 1);
   }
 
   boolean isOfAccounts() {

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The query parameters, strictly decoded. If one is repeated, its first value counts. */
+/** The query parameters, strictly decoded. */
 public final class Query {
   /** The parameter that says how the keys in the path and in the query are written. */
   public static final String KEY_ENCODING = "key_encoding";
@@ -20,11 +20,15 @@ public final class Query {
   /** The most parameters of a request. */
   public static final int PARAMETERS_MAX = 1_000;
 
-  private static final Query EMPTY = new Query(Map.of());
+  private static final Query EMPTY = new Query(Map.of(), null);
 
   private final Map<String, String> values;
 
-  private Query(Map<String, String> values) {
+  /** A parameter that has two different values, of which the first counts; or null. */
+  private final @Nullable String repeated;
+
+  private Query(Map<String, String> values, @Nullable String repeated) {
+    this.repeated = repeated;
     this.values = values;
   }
 
@@ -38,6 +42,7 @@ public final class Query {
       return EMPTY;
     }
     Map<String, String> values = new LinkedHashMap<>();
+    String repeated = null;
     int start = 0;
     int count = 0;
     while (start <= raw.length()) {
@@ -52,12 +57,16 @@ public final class Query {
         }
         int equals = raw.indexOf('=', start, end);
         int nameEnd = equals < 0 ? end : equals;
-        values.putIfAbsent(
-            text(raw, start, nameEnd), nameEnd == end ? "" : text(raw, nameEnd + 1, end));
+        String name = text(raw, start, nameEnd);
+        String value = nameEnd == end ? "" : text(raw, nameEnd + 1, end);
+        String first = values.putIfAbsent(name, value);
+        if (first != null && !first.equals(value) && !name.startsWith("_")) {
+          repeated = name;
+        }
       }
       start = end + 1;
     }
-    return new Query(values);
+    return new Query(values, repeated);
   }
 
   private static String text(String raw, int from, int to) {
@@ -66,8 +75,9 @@ public final class Query {
   }
 
   /**
-   * Refuses unknown parameters: if a mistyped {@code ttl} were ignored, the key would never expire.
-   * Names that begin with an underscore are free for clients, which use them against caches.
+   * Refuses unknown and repeated parameters: if a mistyped {@code ttl} were ignored, the key would
+   * never expire. Names that begin with an underscore are free for clients, which use them against
+   * caches.
    *
    * @param known the names of the route's parameters
    * @param route the method and path, for the message
@@ -86,6 +96,10 @@ public final class Query {
                 + route
                 + (known.isEmpty() ? " has no parameters" : " has " + String.join(", ", names)));
       }
+    }
+    if (repeated != null) {
+      throw RequestException.badRequest(
+          "invalid_query", repeated + " has one value; send a request for each");
     }
     var _ = ValueEncoding.of(this); // a write must not be applied before its response fails
   }

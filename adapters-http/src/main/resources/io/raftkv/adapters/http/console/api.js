@@ -51,7 +51,9 @@ export function isReachable(name) {
  */
 function targetOf(path, key, query, hasBody) {
   const named = KEY_PARAMETERS.filter((name) => name in query);
-  const isText = isReachable(key) && [key, ...named.map((name) => query[name])].every((name) => name.isWellFormed());
+  const isClear = !path.includes('{key}/'); // as text, keys/a/ttl could also name the key a/ttl
+  const isText = isClear && isReachable(key)
+    && [key, ...named.map((name) => query[name])].every((name) => name.isWellFormed());
   const encoded = (name) => toBase64(nameBytes(name)).replaceAll('+', '-').replaceAll('/', '_');
   const url = new URL(path.replace('{key}', encodeURIComponent(isText ? key : encoded(key))), ROOT);
   const inBase64 = () => (

@@ -230,7 +230,6 @@ final class RequestBodyTest extends HttpTestCase {
           "GET /keys/a 404",
           "HEAD /keys/a 404",
           "DELETE /keys/a 204",
-          "PUT /keys/a/ttl?ttl=10s 404",
           "GET /keys 200",
           "GET /health 200",
           "POST /nothing 404",

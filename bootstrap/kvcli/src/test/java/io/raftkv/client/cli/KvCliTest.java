@@ -208,7 +208,9 @@ final class KvCliTest {
   void acceptsTimesToLiveInGoNotation() {
     assertEquals(0, cli("put", "k", "v", "--ttl", "1.5h").code());
     assertEquals(0, cli("ttl", "k", "--set", "0s").code());
-    assertEquals(List.of("PUT /keys/k?ttl=1.5h v", "PUT /keys/k/ttl?ttl=0s "), server.requests());
+    assertEquals(
+        List.of("PUT /keys/k?ttl=1.5h v", "PUT /keys/aw/ttl?ttl=0s&key_encoding=base64url "),
+        server.requests());
   }
 
   @ParameterizedTest

@@ -5,13 +5,18 @@ import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.call.LongResponses;
 import io.raftkv.adapters.http.message.Json;
 import io.raftkv.adapters.http.message.PercentDecoding;
+import io.raftkv.adapters.http.message.Query;
 import io.raftkv.adapters.http.message.RequestException;
+import io.raftkv.adapters.http.message.RequestLine;
 import io.raftkv.adapters.http.routes.common.EntryJson;
 import io.raftkv.adapters.http.routes.common.LeaseId;
 import io.raftkv.adapters.http.routes.common.Preconditions;
 import io.raftkv.adapters.http.routes.common.RequestParser;
 import io.raftkv.application.api.Deadlines;
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.kv.ReadFailure;
+import io.raftkv.application.api.kv.ReadReply;
 import io.raftkv.application.budget.ResponseSizes;
 import io.raftkv.application.budget.ResponseValues;
 import io.raftkv.domain.command.Command;
@@ -22,10 +27,12 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.time.GoDuration;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Routes below a key: {@code ttl}, {@code version} and {@code cas}. */
@@ -36,8 +43,56 @@ public record KeyDetailRoutes(Deadlines deadlines) {
   private static final Set<String> CAS_FIELDS =
       Set.of("expected_version", "new_value", "new_value_base64", "ttl", "lease");
 
-  public void ttl(HttpCall call) {
+  /** The path of a caller that escapes the slashes within its keys, and so means the route. */
+  private static final Pattern ESCAPED_SLASHES =
+      Pattern.compile("/keys/(?=[^/]+?%2[fF])[^/]++/[a-z]+");
+
+  /**
+   * Runs the route for the key in the path, unless the whole path names a key, too. The caller of
+   * /keys/app/version may mean the key app/version, and must not get the key app instead.
+   */
+  private static void unlessAmbiguous(HttpCall call, Consumer<Key> route) {
     Key key = RequestParser.storedKey(call);
+    Key whole = keyOfWholePath(call);
+    if (whole == null || !call.admission().rights().readable().contains(whole)) {
+      route.accept(key);
+      return;
+    }
+    call.await(
+        KeyRoutes.read(call, whole),
+        reply -> {
+          switch (reply) {
+            case ReadReply.Found _ ->
+                throw new RequestException(
+                        409,
+                        "ambiguous_path",
+                        "this path names a key that exists, and also a route of the key before its"
+                            + " last slash; for the route, send that key with key_encoding=base64url")
+                    .adding(call.route().endingHint());
+            case ReadFailure.Refused(Refusal why) when why != Refusal.TOO_LARGE -> call.refuse(why);
+            default -> route.accept(key);
+          }
+        });
+  }
+
+  /** Returns the key with the route's ending; null if the spelling rules that key out. */
+  private static @Nullable Key keyOfWholePath(HttpCall call) {
+    Query query = call.query();
+    if (query.get(Query.KEY_ENCODING) != null
+        || query.get("key") != null
+        || ESCAPED_SLASHES.matcher(RequestLine.path(call.exchange())).matches()) {
+      return null;
+    }
+    String whole = new String(call.rawKey(), StandardCharsets.UTF_8) + call.route().ending();
+    byte[] bytes = whole.getBytes(StandardCharsets.UTF_8);
+    return bytes.length > call.options().storedKeyBytesMax() ? null : Key.wrap(bytes);
+  }
+
+  public void ttl(HttpCall call) {
+    unlessAmbiguous(call, key -> readTtl(call, key));
+  }
+
+  private void readTtl(HttpCall call, Key key) {
     call.await(
         KeyRoutes.read(call, key),
         reply -> {
@@ -84,30 +139,14 @@ public record KeyDetailRoutes(Deadlines deadlines) {
         });
   }
 
-  /**
-   * Sets the time to live. The sender of a body probably means to write the key a/b/ttl, and not to
-   * let a/b expire. A key without plain slashes ignores the body, which older clients may send.
-   */
+  /** Sets the time to live. The sender of a body means to write the key a/ttl, not to end a. */
   public void putTtl(HttpCall call) {
-    if (!KeyRoutes.hasPlainSlash(call)) {
-      setTtl(call);
-      return;
-    }
-    call.body(
-        body -> {
-          if (body.length > 0) {
-            throw RequestException.badRequest(
-                "invalid_request",
-                "this path sets a time to live, and takes no body" + call.route().endingHint());
-          }
-          setTtl(call);
-        });
+    call.withoutBody(() -> unlessAmbiguous(call, key -> setTtl(call, key)));
   }
 
-  private static void setTtl(HttpCall call) {
+  private static void setTtl(HttpCall call, Key key) {
     Preconditions.refuse(call.requestHeaders());
     RequestId id = RequestParser.id(call);
-    Key key = RequestParser.storedKey(call);
     if (call.query().get("ttl") == null) {
       throw RequestParser.invalidTtl().adding(call.route().endingHint());
     }
@@ -138,7 +177,10 @@ public record KeyDetailRoutes(Deadlines deadlines) {
   }
 
   public void version(HttpCall call) {
-    Key key = RequestParser.storedKey(call);
+    unlessAmbiguous(call, key -> readVersion(call, key));
+  }
+
+  private static void readVersion(HttpCall call, Key key) {
     call.await(
         call.reservation()
             .read(

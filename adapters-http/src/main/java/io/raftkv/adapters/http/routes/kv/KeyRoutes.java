@@ -48,6 +48,10 @@ public final class KeyRoutes {
   }
 
   public void put(HttpCall call) {
+    if (call.requestHeaders().contains(Headers.CONTENT_RANGE)) {
+      throw RequestException.badRequest(
+          "invalid_request", "a PUT replaces the whole value; send it without Content-Range");
+    }
     Key key = RequestParser.key(call);
     Duration ttl = RequestParser.timeToLive(call.query().get("ttl"));
     long lease = LeaseId.parseOptional(call.query().get("lease"));
@@ -184,7 +188,7 @@ public final class KeyRoutes {
   }
 
   /** Returns whether the key has a plain slash, in a path like /keys/{key}/ttl. */
-  static boolean hasPlainSlash(HttpCall call) {
+  private static boolean hasPlainSlash(HttpCall call) {
     return RequestLine.path(call.exchange()).chars().filter(c -> c == '/').count() > 3;
   }
 

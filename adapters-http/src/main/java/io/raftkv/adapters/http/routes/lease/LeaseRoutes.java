@@ -72,10 +72,12 @@ public final class LeaseRoutes {
 
   public static void renew(HttpCall call) {
     AuthResponses.refuseConditions(call);
-    await(
-        call,
-        call.store().leases().renew(id(call)),
-        lease -> call.json(200, json -> write(json, lease)));
+    call.withoutBody(
+        () ->
+            await(
+                call,
+                call.store().leases().renew(id(call)),
+                lease -> call.json(200, json -> write(json, lease))));
   }
 
   public static void revoke(HttpCall call) {

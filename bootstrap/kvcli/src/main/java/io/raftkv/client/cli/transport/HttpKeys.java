@@ -190,12 +190,12 @@ public final class HttpKeys implements KvTransport {
 
   @Override
   public TimeLeft timeToLive(String key) {
-    return left(server.call("GET", target(key, "/ttl"), NOTHING));
+    return left(server.call("GET", encoding.exactTarget("/keys/", key, "/ttl"), NOTHING));
   }
 
   @Override
   public TimeLeft setTimeToLive(String key, String ttl) {
-    String target = target(key, "/ttl?ttl=" + HttpTransport.escaped(ttl));
+    String target = encoding.exactTarget("/keys/", key, "/ttl?ttl=" + HttpTransport.escaped(ttl));
     return left(server.call("PUT", target, NOTHING));
   }
 

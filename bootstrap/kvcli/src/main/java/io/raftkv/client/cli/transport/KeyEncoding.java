@@ -64,9 +64,17 @@ public enum KeyEncoding {
   public String target(String before, String key, String after) {
     byte[] bytes = parse(key).toByteArray();
     String text = TerminalText.utf8(bytes);
-    if (text != null) {
-      return before + HttpTransport.escaped(text) + after;
-    }
+    return text == null
+        ? exactTarget(before, key, after)
+        : before + HttpTransport.escaped(text) + after;
+  }
+
+  /**
+   * Works as {@link #target}, always in base64. The text after the key cannot be taken for a part
+   * of it.
+   */
+  String exactTarget(String before, String key, String after) {
+    byte[] bytes = parse(key).toByteArray();
     String target = before + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes) + after;
     return target + (target.contains("?") ? "&" : "?") + "key_encoding=base64url";
   }
