@@ -87,7 +87,16 @@ final class ReleaseRecorder {
     assertTrue(result instanceof ToolResult.Done, result::toString);
     expect(ReleasedData.BACKUP, ReleasedData.summary(ReleasedData.replay(restored)));
     recordRestored(restored, expected.getProperty(ReleasedData.API_KEY));
+    recordMember();
+    recordShards();
+    try (OutputStream out =
+        Files.newOutputStream(release.folder().resolve("expected.properties"))) {
+      expected.store(out, "The content of the data next to this file, as ReleaseRecorder found it");
+    }
+  }
 
+  /** Records a killed node of a cluster. */
+  private void recordMember() throws Exception {
     try (LocalCluster cluster = LocalCluster.ofProcesses(work, Map.of())) {
       LocalCluster.Node node =
           cluster.start(ReleasedData.MEMBER, withBackups(ReleasedData.MEMBER, "--raft.bootstrap"));
@@ -110,11 +119,6 @@ final class ReleaseRecorder {
     Path member = work.resolve(ReleasedData.MEMBER);
     release.pack(ReleasedData.MEMBER, member);
     expect(ReleasedData.MEMBER, ReleasedData.summary(ReleasedData.replayMember(member)));
-    recordShards();
-    try (OutputStream out =
-        Files.newOutputStream(release.folder().resolve("expected.properties"))) {
-      expected.store(out, "The content of the data next to this file, as ReleaseRecorder found it");
-    }
   }
 
   /** Takes a snapshot with checkpoints of leases, and clears one of them in the log behind it. */
