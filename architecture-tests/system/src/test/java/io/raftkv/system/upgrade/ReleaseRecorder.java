@@ -16,6 +16,7 @@ import io.raftkv.system.harness.ServerProcess;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,7 +73,7 @@ final class ReleaseRecorder {
         put(client, key, "filler", FILLER);
       }
       writeChange(client, key, "behind the snapshot");
-      writeOnce(client, key, 1);
+      writeOnce(client, key, 2);
       put(client, key, "filler", "small again");
       put(client, key, "torn", "y".repeat(4_000));
       server.killHard();
@@ -109,8 +110,6 @@ final class ReleaseRecorder {
       writeChange(node.client(), key, "in the snapshot");
       checkpointLeases(node.client(), key);
       attachToNegativeLease(node.client(), key);
-      writeOnce(node.client(), key, 1);
-      assertEquals(19, backup(node.client(), key)[7]);
       writeOnce(node.client(), key, 2);
       writeChange(node.client(), key, "behind the snapshot");
       put(node.client(), key, "behind", "the snapshot");
@@ -124,8 +123,21 @@ final class ReleaseRecorder {
   /** Takes a snapshot with checkpoints of leases, and clears one of them in the log behind it. */
   private static void checkpointLeases(ServerClient client, String key) throws IOException {
     Await.until(
-        Duration.ofSeconds(30), "a snapshot has format 16", () -> backup(client, key)[7] >= 16);
+        Duration.ofSeconds(30),
+        "a snapshot has checkpoints",
+        () -> hasCheckpoints(backup(client, key)));
     post(client, key, "/leases/a1/renew", "");
+  }
+
+  /** Looks for the block of type 24. Blocks follow 76 bytes, and each has a header of 13. */
+  private static boolean hasCheckpoints(byte[] snapshot) {
+    ByteBuffer in = ByteBuffer.wrap(snapshot);
+    for (int at = 76; at < snapshot.length; at += 13 + in.getInt(at + 1)) {
+      if (snapshot[at] == 24) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Writes two revisions as one change, in batches of format 12. */
@@ -140,10 +152,10 @@ final class ReleaseRecorder {
     }
   }
 
-  /** Takes a snapshot of format 17, and writes a batch of format 11 behind it. */
+  /** Takes a snapshot with a negative lease id, and writes a batch of format 11 behind it. */
   private static void attachToNegativeLease(ServerClient client, String key) throws IOException {
     post(client, key, "/leases", "{\"ttl\":\"8760h\",\"id\":\"ffffffffffffffe6\"}");
-    assertEquals(17, backup(client, key)[7]);
+    assertEquals(19, backup(client, key)[7]);
     put(client, key, "negative?lease=ffffffffffffffe6", "until the lease ends");
   }
 
@@ -310,6 +322,7 @@ final class ReleaseRecorder {
     putBytes(server, key, new byte[] {0, (byte) 0xff, '/'}, new byte[] {(byte) 0x80});
     put(client, key, "session?ttl=10m", "lapses");
     put(client, key, "lease?ttl=876000h", "stays");
+    writeOnce(client, key, 1);
     post(client, key, "/admin/snapshot", "");
     put(client, key, "plain", "hello again");
     post(client, key, "/keys/counter/cas", "{\"expected_version\":0,\"new_value\":\"1\"}");
