@@ -68,7 +68,7 @@ final class Reconciliation {
 
   Result run(Conditions conditions) {
     resourceSync.syncServices(read, cache);
-    secrets.provide(read);
+    secrets.provide(read, !inventory.fingerprints().isEmpty());
     ClusterObserver observer =
         new ClusterObserver(
             context, inventory, secrets.client(clients, read, inventory.pods().values()));

@@ -41,6 +41,7 @@ final class Secrets {
   private final Map<String, Map<String, String>> known = new HashMap<>();
 
   private @Nullable Problem taken;
+  private @Nullable Problem lost;
 
   Secrets(ReconcileContext context) {
     this.context = context;
@@ -61,13 +62,23 @@ final class Secrets {
     return "rftkv_" + random();
   }
 
-  /** Creates and renews the operator's own Secrets. */
-  void provide(OperatorState state) {
+  /**
+   * Creates and renews the operator's own Secrets.
+   *
+   * @param hasNodes whether any node has a pod
+   */
+  void provide(OperatorState state, boolean hasNodes) {
     if (spec.auth().existingSecret().isEmpty()) {
       String name = names.authSecret(spec);
       Secret present = kube.secret(name);
       Map<String, String> entries = Kube.entries(present);
-      if (present == null || Kube.belongs(present, names)) {
+      if (present == null && hasNodes && name.equals(tokenSecret(state))) {
+        lost =
+            Problem.Kind.SECRET.because(
+                "the Secret "
+                    + name
+                    + " is gone, and the running nodes would refuse a new cluster_token; bring the Secret back, or set spec.paused and delete all pods to get a new one");
+      } else if (present == null || Kube.belongs(present, names)) {
         AUTH.forEach(key -> entries.putIfAbsent(key, random()));
         // Only a store that creates its admin takes the key.
         if (present == null && state.serving() == null && spec.restore().from().isEmpty()) {
@@ -145,11 +156,12 @@ final class Secrets {
     ClusterSpec.Encryption encryption = spec.encryption();
     return Stream.of(
             spec.tls().usesOwnCa() ? taken : null,
+            lost,
             missingEntries(
                 "auth",
                 names.authSecret(spec),
                 spec.auth().applies() ? AUTH : List.of("cluster_token")),
-            restores ? null : changedToken(state.proven()),
+            restores ? null : changedToken(tokenSecret(state)),
             missingEntries(
                 "tls",
                 spec.tls().applies() ? names.tlsSecret(spec) : "",
@@ -165,12 +177,16 @@ final class Secrets {
         .orElse(null);
   }
 
+  /** Returns the Secret by whose token alone the nodes connect; empty if there is none. */
+  private String tokenSecret(OperatorState state) {
+    OperatorState.Proven proven = state.proven();
+    return proven != null && Transport.of(proven.shape().mode()) == Transport.TOKEN
+        ? names.authSecret(proven.spec())
+        : "";
+  }
+
   /** Returns the problem of another Secret whose token the running nodes would refuse. */
-  private @Nullable Problem changedToken(OperatorState.@Nullable Proven proven) {
-    if (proven == null || Transport.of(proven.shape().mode()) != Transport.TOKEN) {
-      return null;
-    }
-    String before = names.authSecret(proven.spec());
+  private @Nullable Problem changedToken(String before) {
     String token = entries(before).get("cluster_token");
     String after = names.authSecret(spec);
     return token == null || token.equals(entries(after).get("cluster_token"))

@@ -166,6 +166,23 @@ final class OperatorRecoveryIT extends Scenarios {
   }
 
   @Test
+  void aLostTokenIsReplacedOnlyWhileNoNodeRuns() throws IOException {
+    cluster.create("replicas: 1\nauth: {enabled: false}");
+    cluster.awaitSettled(1);
+    int starts = RIG.starts().size();
+    RIG.client().secrets().inNamespace(cluster.namespace()).withName("store-auth").delete();
+    cluster.resource().awaitCause("Degraded", true, "store-auth is gone.*delete all pods");
+    assertEquals(starts, RIG.starts().size(), "starts of containers");
+
+    cluster.edit("paused: true");
+    cluster.resource().await("the pause", _ -> true);
+    RIG.client().resource(cluster.pod("store-0")).delete();
+    Await.until(Rig.TIMEOUT, "the end of all pods", () -> cluster.pods().isEmpty());
+    cluster.edit("paused: false");
+    cluster.awaitSettled(1);
+  }
+
+  @Test
   void aNodeOnALostMachineIsReplaced() throws IOException {
     cluster.create("replaceAfter: 10s");
     String leader = cluster.awaitSettled(3).path("leader").asText();
