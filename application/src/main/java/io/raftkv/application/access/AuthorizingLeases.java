@@ -62,10 +62,7 @@ record AuthorizingLeases(Leases leases, Caller caller, UserAuth access, KeyRange
   @Override
   public CompletableFuture<LeaseReply<Ended>> revoke(long id) {
     return write(
-        () ->
-            unless(
-                leaseAccess().rejectionToFind(id, caller.rights().writable()),
-                () -> leases.revoke(id)),
+        () -> unless(leaseAccess().rejectionToUse(id), () -> leases.revoke(id)),
         now -> now.revoke(id));
   }
 

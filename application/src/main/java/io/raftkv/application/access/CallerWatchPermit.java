@@ -33,6 +33,10 @@ final class CallerWatchPermit implements WatchPermit {
   public Verdict authorize(KeyRange requested) {
     return switch (access.callers().refreshed(caller)) {
       case CallerRevalidator.Refreshed.Rejected(Denial gone) -> denied(gone);
+      // The watch does not hide the past of a tenancy that has begun since it was opened.
+      case CallerRevalidator.Refreshed.Valid(Caller now)
+          when now.tenancy() != null && !now.tenancy().equals(caller.tenancy()) ->
+          denied(Denial.SCOPE);
       case CallerRevalidator.Refreshed.Valid(Caller now) -> {
         caller = now;
         if (access.callers().hasExpired(now)) {

@@ -7,10 +7,12 @@ import io.raftkv.application.api.kv.Leases;
 import io.raftkv.application.lease.MissingLeases;
 import io.raftkv.application.namespace.Namespace;
 import io.raftkv.domain.access.Denial;
+import io.raftkv.domain.access.LeaseOwner;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.lease.Lease;
 import java.util.HashSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -22,13 +24,17 @@ import org.jspecify.annotations.Nullable;
  * Decides which leases exist for a caller. The lease of another root is treated like a lease that
  * does not exist.
  *
- * <p>A lease may have no owner: it is older than the first root, or a node that knows no owners was
- * a member at its grant. Such a lease exists for a root unless it has keys and all are elsewhere.
+ * <p>A caller with limited rights reaches the lease of another holder only through its keys. So a
+ * lease without keys is safe from other users, and from later tenants of its root.
+ *
+ * <p>A lease may have no owner: it was granted without credentials, or before version 2.0.0 in a
+ * store without roots. All users without a root share such a lease.
  *
  * @param leases the leases with all keys
  */
 record LeaseAccess(Leases leases, Caller caller, TenantQuotas tenants, RandomGenerator random) {
   private static final WriteReply NOT_FOUND = new WriteReply.Applied(new Outcome.LeaseNotFound());
+  private static final WriteReply FOREIGN = new WriteReply.Denied(Denial.OWNER);
 
   /** Returns whether the caller may access every lease, given the keys that it is allowed. */
   boolean reachesAll(KeyRanges allowed) {
@@ -40,9 +46,28 @@ record LeaseAccess(Leases leases, Caller caller, TenantQuotas tenants, RandomGen
     return rejection(id, allowed, KeyRanges.ALL);
   }
 
-  /** Works as {@link #rejectionToFind}. The caller must also be allowed to change all its keys. */
+  /**
+   * Works as {@link #rejectionToFind}. The caller must also be allowed to change all keys of the
+   * lease, and must be its holder if it has none.
+   */
   CompletableFuture<@Nullable WriteReply> rejectionToUse(long id) {
-    return rejection(id, caller.rights().writable(), caller.rights().writable());
+    KeyRanges writable = caller.rights().writable();
+    return rejection(id, writable, writable)
+        .thenCompose(
+            why ->
+                why != null || reachesAll(writable) || isHolder(tenants.lease(id))
+                    ? CompletableFuture.completedFuture(why)
+                    : ifHasOnly(
+                        id,
+                        KeyRanges.NONE,
+                        isEmpty -> CompletableFuture.completedFuture(isEmpty ? FOREIGN : null)));
+  }
+
+  private boolean isHolder(@Nullable Lease lease) {
+    return lease != null
+        && caller instanceof Caller.Known known
+        && Objects.requireNonNullElse(lease.owner(), LeaseOwner.NO_ROOT)
+            .isHeldBy(known.principal());
   }
 
   private CompletableFuture<@Nullable WriteReply> rejection(
@@ -61,27 +86,14 @@ record LeaseAccess(Leases leases, Caller caller, TenantQuotas tenants, RandomGen
 
   private CompletableFuture<@Nullable WriteReply> hidden(long id, KeyRanges allowed) {
     Lease lease = tenants.lease(id);
-    if (lease == null) {
-      return notFoundIf(true);
-    }
-    if (lease.owner() != null) {
-      return notFoundIf(!lease.owner().admits(caller.root(), allowed));
-    }
-    return caller.root() == null
-        ? notFoundIf(false)
-        : ifHasOnly(
-            id,
-            below(),
-            allBelow ->
-                allBelow
-                    ? notFoundIf(false)
-                    : ifHasOnly(id, below().complement(), LeaseAccess::notFoundIf));
+    return lease == null || (lease.owner() != null && !lease.owner().admits(caller.root(), allowed))
+        ? notFoundIf(true)
+        : rejectionToList(id);
   }
 
   /** Returns null if the lease belongs on the caller's list, which its group has made. */
   CompletableFuture<@Nullable WriteReply> rejectionToList(long id) {
-    Lease lease = tenants.lease(id);
-    return caller.root() == null || (lease != null && lease.owner() != null)
+    return caller.root() == null || isHolder(tenants.lease(id))
         ? notFoundIf(false)
         : ifHasOnly(id, below().complement(), LeaseAccess::notFoundIf);
   }

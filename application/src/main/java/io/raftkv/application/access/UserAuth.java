@@ -14,6 +14,8 @@ import io.raftkv.application.api.watch.Watches;
 import io.raftkv.application.lock.KeyLocks;
 import io.raftkv.application.log.ReadGate;
 import io.raftkv.application.namespace.Namespace;
+import io.raftkv.application.namespace.TenancyStore;
+import io.raftkv.application.namespace.TenancyWatches;
 import io.raftkv.application.port.Environment;
 import io.raftkv.application.port.auth.AuditEvent.Verdict;
 import io.raftkv.application.port.auth.AuditLog;
@@ -34,6 +36,7 @@ import io.raftkv.domain.access.Decision;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.Principal;
 import io.raftkv.domain.access.Role;
+import io.raftkv.domain.access.Tenancy;
 import io.raftkv.domain.access.User;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
@@ -404,14 +407,20 @@ public final class UserAuth implements AccessControl {
 
   /** Returns the authorizing store, whose keys still include the caller's root prefix. */
   KeyValueStore authorizing(Caller caller) {
-    return new AuthorizingStore(stores.forCaller(caller), caller, this);
+    KeyValueStore store = stores.forCaller(caller);
+    Tenancy tenancy = caller.tenancy();
+    return new AuthorizingStore(
+        tenancy == null ? store : new TenancyStore(store, tenancy, stores::shards), caller, this);
   }
 
   @Override
   public Watches watches(Caller caller) {
     Key root = caller.root();
     PermittedWatches counted = root == null ? hub : new CountedWatches(hub, tenants, root);
-    return Namespace.of(root).over(counted.under(() -> new CallerWatchPermit(caller, this)));
+    Watches permitted = counted.under(() -> new CallerWatchPermit(caller, this));
+    Tenancy tenancy = caller.tenancy();
+    return Namespace.of(root)
+        .over(tenancy == null ? permitted : new TenancyWatches(permitted, tenancy));
   }
 
   @Override

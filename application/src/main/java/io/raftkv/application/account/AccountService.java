@@ -2,6 +2,7 @@ package io.raftkv.application.account;
 
 import io.raftkv.application.access.ApiKeySecrets;
 import io.raftkv.application.access.ApiKeyUsage;
+import io.raftkv.application.access.StoreProvider;
 import io.raftkv.application.access.TenantQuotas;
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.Refusal;
@@ -17,6 +18,7 @@ import io.raftkv.domain.access.ApiKey;
 import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.access.Decision;
 import io.raftkv.domain.access.Denial;
+import io.raftkv.domain.access.Privileges;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.access.User;
@@ -39,6 +41,7 @@ public final class AccountService implements Accounts {
   private final Passwords passwords;
   private final ApiKeyUsage keyUsage;
   private final TenantQuotas tenants;
+  private final Tenancies tenancies;
   private final InstantSource clock;
   private final Environment environment;
   private final boolean anyPassword;
@@ -48,8 +51,16 @@ public final class AccountService implements Accounts {
       Passwords passwords,
       ApiKeyUsage keyUsage,
       TenantQuotas tenants,
+      StoreProvider stores,
       Environment environment) {
-    this(authStore, passwords, keyUsage, tenants, environment, false);
+    this(
+        authStore,
+        passwords,
+        keyUsage,
+        tenants,
+        new Tenancies(authStore, stores, environment),
+        environment,
+        false);
   }
 
   private AccountService(
@@ -57,12 +68,14 @@ public final class AccountService implements Accounts {
       Passwords passwords,
       ApiKeyUsage keyUsage,
       TenantQuotas tenants,
+      Tenancies tenancies,
       Environment environment,
       boolean anyPassword) {
     this.authStore = authStore;
     this.passwords = passwords;
     this.keyUsage = keyUsage;
     this.tenants = tenants;
+    this.tenancies = tenancies;
     this.clock = environment.clock();
     this.environment = environment;
     this.anyPassword = anyPassword;
@@ -70,7 +83,8 @@ public final class AccountService implements Accounts {
 
   @Override
   public Accounts withAnyPassword() {
-    return new AccountService(authStore, passwords, keyUsage, tenants, environment, true);
+    return new AccountService(
+        authStore, passwords, keyUsage, tenants, tenancies, environment, true);
   }
 
   /** Returns why the password is not allowed, or null if it is. */
@@ -120,26 +134,24 @@ public final class AccountService implements Accounts {
     if (why != null) {
       return CompletableFuture.completedFuture(new AccountReply.Denied<>(why));
     }
+    UUID id = environment.newId();
     return HashingOverload.asThrottled(
         hash(wanted.password())
             .thenCompose(
-                hash -> {
-                  long now = clock.millis();
-                  User user =
-                      new User(
-                          environment.newId(),
-                          wanted.name(),
-                          hash,
-                          wanted.role(),
-                          wanted.scope(),
-                          false,
-                          false,
-                          0,
-                          now,
-                          now);
-                  return authStore.change(
-                      caller, "add_user", user.name(), new AccessChange.AddUser(user), _ -> user);
-                }));
+                hash ->
+                    tenancies.give(
+                        caller,
+                        id,
+                        wanted.scope(),
+                        scope -> add(caller, id, wanted, hash, scope))));
+  }
+
+  private CompletableFuture<AccountReply<User>> add(
+      Caller caller, UUID id, NewUser wanted, String hash, Scope scope) {
+    long now = clock.millis();
+    User user = new User(id, wanted.name(), hash, wanted.role(), scope, false, false, 0, now, now);
+    return authStore.change(
+        caller, "add_user", user.name(), new AccessChange.AddUser(user), _ -> user);
   }
 
   /** Returns the hash of the password. Without a password it is empty, which none matches. */
@@ -191,7 +203,31 @@ public final class AccountService implements Accounts {
     AccountReply<User> invalid = invalid(Role.READ, scope);
     return invalid != null
         ? CompletableFuture.completedFuture(invalid)
-        : new UserRights(authStore, clock, caller, id).setScope(scope);
+        : tenancies.give(caller, id, scope, new UserRights(authStore, clock, caller, id)::setScope);
+  }
+
+  @Override
+  public CompletableFuture<AccountReply<User>> updateUser(
+      Caller.Known caller, UUID id, Privileges expected, Privileges wanted) {
+    AccountReply<User> invalid = invalid(wanted.role(), wanted.scope());
+    if (invalid != null) {
+      return CompletableFuture.completedFuture(invalid);
+    }
+    if (!wanted.roles().stream().allMatch(User::isName)) {
+      return CompletableFuture.completedFuture(
+          new AccountReply.Refused<>(AccessRefusal.NO_SUCH_ROLE));
+    }
+    return tenancies.give(
+        caller,
+        id,
+        wanted.scope(),
+        scope ->
+            changed(
+                caller,
+                "update_user",
+                id,
+                new AccessChange.UpdateUser(id, expected, wanted.withScope(scope), clock.millis()),
+                now -> now.user(id)));
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.raftkv.application.api;
 import io.raftkv.domain.access.AuthContext;
 import io.raftkv.domain.access.Principal;
 import io.raftkv.domain.access.Rights;
+import io.raftkv.domain.access.Tenancy;
 import io.raftkv.domain.key.Key;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,11 @@ public sealed interface Caller {
    * keys look like those of a store of its own. Null if the caller sees the whole store.
    */
   default @Nullable Key root() {
+    return null;
+  }
+
+  /** Returns the tenancy before which the caller sees nothing; null if it sees the whole past. */
+  default @Nullable Tenancy tenancy() {
     return null;
   }
 
@@ -77,6 +83,11 @@ public sealed interface Caller {
     @Override
     public @Nullable Key root() {
       return principal.scope().root();
+    }
+
+    @Override
+    public @Nullable Tenancy tenancy() {
+      return principal.scope().tenancy();
     }
   }
 }

@@ -63,7 +63,7 @@ final class PastSizes {
             && piece.hasKeys()
             && change.kind() != KeyChange.Kind.TTL
             && wanted.contains(change.key())) {
-          sizes.add(new Size(change.key(), old.value().size()));
+          sizes.add(new Size(change.key(), old.value().size(), piece.to().revision()));
           keyBytes += change.key().size();
         }
         examined++;

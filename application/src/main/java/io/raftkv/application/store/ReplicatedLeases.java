@@ -8,10 +8,12 @@ import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.lease.LeaseRenewalBatcher;
 import io.raftkv.application.lease.LeaseRenewalBatcher.Reply;
 import io.raftkv.application.port.Environment;
+import io.raftkv.domain.BatchFormat;
 import io.raftkv.domain.access.AuthContext;
 import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.LeaseOwner;
+import io.raftkv.domain.access.User;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.key.Key;
@@ -21,6 +23,7 @@ import io.raftkv.domain.state.StateMachine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -77,24 +80,32 @@ record ReplicatedLeases(
                     : new LeaseReply.Failed<>(reply));
   }
 
-  /** Grants the lease without an owner while a member of the cluster is too old to know owners. */
+  /** Grants the lease without a holder while a member of the cluster is too old to know holders. */
   private CompletableFuture<WriteReply> submitGrant(
       long id, long millis, @Nullable LeaseOwner owner) {
     return store
         .submit(new Command.GrantLease(id, millis, owner), null)
         .thenCompose(
             reply ->
-                owner != null && reply.equals(new WriteReply.Refused(Refusal.UPGRADING))
-                    ? submitGrant(id, millis, null)
+                owner instanceof LeaseOwner(Key root, UUID holder)
+                        && root == null
+                        && holder != null
+                        && reply.equals(new WriteReply.Refused(Refusal.UPGRADING))
+                    ? submitGrant(id, millis, sharedOwner())
                     : CompletableFuture.completedFuture(reply));
   }
 
-  /** Returns the owner of new leases. A store without roots names none, and keeps its format. */
+  /** Returns the owner of new leases. */
   private @Nullable LeaseOwner owner() {
-    Key root = root();
-    if (root != null) {
-      return new LeaseOwner(root);
-    }
+    User user = authContext == null ? null : machine.authState().user(authContext.actor().userId());
+    return user == null
+            || (user.scope().root() == null && store.commonFormat() < BatchFormat.THIRTEENTH)
+        ? sharedOwner()
+        : LeaseOwner.of(user.id(), user.scope());
+  }
+
+  /** Returns all users without a root. A store without roots names none, and keeps its format. */
+  private @Nullable LeaseOwner sharedOwner() {
     return machine.authState().hasRoots() ? LeaseOwner.NO_ROOT : null;
   }
 

@@ -483,6 +483,11 @@ public final class ReplicatedStore implements KeyValueStore {
         this, stateMachine, leaseBatcher, environment, authContext, KeyRanges.ALL);
   }
 
+  /** Works as {@link GroupCommit#commonFormat}. */
+  int commonFormat() {
+    return groupCommit.commonFormat();
+  }
+
   /** Returns the threads for reads that are too long for the thread of a request. */
   Executor pool() {
     return environment.scheduler().scans();

@@ -158,10 +158,13 @@ final class RequestAuthorizationTest {
       var _ = live.store().put(Key.of(key), Value.of(key), null, Precondition.NONE, null).join();
     }
     for (KvRequest.ListSizes list : List.of(SIZES, SIZES.at(SizesReply.Place.first(99, 0)))) {
+      boolean isPast = list.history() != null;
       assertEquals(
-          List.of(new SizesReply.Size(Key.of("own/k"), 5)), reader.execute(list).join().sizes());
+          List.of(new SizesReply.Size(Key.of("own/k"), 5, isPast ? 4 : 0)),
+          reader.execute(list).join().sizes());
       assertEquals(
-          List.of(new SizesReply.Size(Key.of("k"), 7)), tenant.execute(list).join().sizes());
+          List.of(new SizesReply.Size(Key.of("k"), 7, isPast ? 3 : 0)),
+          tenant.execute(list).join().sizes());
     }
   }
 

@@ -34,10 +34,20 @@ public final class ScopedCallers {
   public Caller.Known caller(String name, Role role, Scope scope) {
     Accounts accounts = live.access().accounts();
     String password = "password-of-" + name;
-    Caller.Known admin = caller(new Credentials.ApiKey(AccessUseCases.ADMIN_KEY));
-    var _ = done(accounts.addUser(admin, new Accounts.NewUser(name, password, role, scope)).join());
-    Sessions.Session session = done(live.access().sessions().login(ORIGIN, name, password).join());
+    var _ =
+        done(accounts.addUser(admin(), new Accounts.NewUser(name, password, role, scope)).join());
+    return login(name);
+  }
+
+  /** Logs a user in, with the rights that it has now. */
+  public Caller.Known login(String name) {
+    Sessions.Session session =
+        done(live.access().sessions().login(ORIGIN, name, "password-of-" + name).join());
     return caller(new Credentials.Bearer(session.token()));
+  }
+
+  public Caller.Known admin() {
+    return caller(new Credentials.ApiKey(AccessUseCases.ADMIN_KEY));
   }
 
   private Caller.Known caller(Credentials credentials) {

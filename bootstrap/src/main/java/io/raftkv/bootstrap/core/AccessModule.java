@@ -151,8 +151,13 @@ public interface AccessModule {
   @Provides
   @Singleton
   static Accounts accounts(
-      AuthStore store, Passwords passwords, ApiKeyUsage keyUsage, ReplicaHost host) {
-    return new AccountService(store, passwords, keyUsage, host.tenants(), host.environment());
+      AuthStore store,
+      Passwords passwords,
+      ApiKeyUsage keyUsage,
+      StoreProvider stores,
+      ReplicaHost host) {
+    return new AccountService(
+        store, passwords, keyUsage, host.tenants(), stores, host.environment());
   }
 
   @Provides

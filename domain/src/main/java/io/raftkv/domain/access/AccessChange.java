@@ -4,6 +4,7 @@ import io.raftkv.domain.BatchFormat;
 import io.raftkv.domain.key.KeyRange;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,6 +86,14 @@ public sealed interface AccessChange {
   /** Gives a user a named role. */
   record GrantRole(UUID userId, String role, long atMillis) implements RoleChange {}
 
+  /**
+   * Replaces all of a user's privileges at once.
+   *
+   * @param expected the {@link User#privileges} that the user must still have
+   */
+  record UpdateUser(UUID userId, Privileges expected, Privileges privileges, long atMillis)
+      implements RoleChange {}
+
   /** Takes a named role from a user. */
   record RevokeRole(UUID userId, String role, long atMillis) implements RoleChange {}
 
@@ -116,7 +125,9 @@ public sealed interface AccessChange {
       case AddUser(User user) -> approximateBytes(user);
       case ResetAdmin(User user) -> approximateBytes(user);
       case AddKey(ApiKey key) -> approximateBytes(key);
-      case SetScope set -> 64 + set.scope().bytes();
+      case SetScope set -> 64 + set.scope().approximateBytes();
+      case UpdateUser update ->
+          64 + update.expected().approximateBytes() + update.privileges().approximateBytes();
       case SetPassword _ -> 64 + User.HASH_CHARS_MAX;
       case RecordKeyUse keyUse -> 16 + 24 * keyUse.uses().size();
       case AddRole(NamedRole role) ->
@@ -130,7 +141,10 @@ public sealed interface AccessChange {
   }
 
   private static int approximateBytes(User user) {
-    return 128 + user.name().length() + user.passwordHash().length() + user.scope().bytes();
+    return 128
+        + user.name().length()
+        + user.passwordHash().length()
+        + user.scope().approximateBytes();
   }
 
   private static int approximateBytes(ApiKey key) {
@@ -146,11 +160,25 @@ public sealed interface AccessChange {
   /** Returns the oldest {@link BatchFormat} that can express the change. */
   default int format() {
     return switch (this) {
+      case AddUser(User user) when user.scope().tenancy() != null -> BatchFormat.THIRTEENTH;
       case AccessChange _ when addsExtendedName() -> BatchFormat.FIFTH;
-      case AddUser(User user) when user.scope().root() != null -> BatchFormat.THIRD;
-      case SetScope set when set.scope().root() != null -> BatchFormat.THIRD;
+      case AddUser(User user) -> user.scope().format();
+      case SetScope set -> set.scope().format();
+      case UpdateUser _ -> BatchFormat.THIRTEENTH;
       case RoleChange _ -> BatchFormat.THIRD;
       default -> BatchFormat.FIRST;
+    };
+  }
+
+  /** Returns the same change with another scope, if it gives a user one. */
+  default AccessChange withScope(UnaryOperator<Scope> convert) {
+    return switch (this) {
+      case AddUser(User user) ->
+          new AddUser(user.withScope(convert.apply(user.scope()), user.updatedMillis()));
+      case SetScope(UUID id, Scope scope, long at) -> new SetScope(id, convert.apply(scope), at);
+      case UpdateUser(UUID id, Privileges expected, Privileges next, long at) ->
+          new UpdateUser(id, expected, next.withScope(convert.apply(next.scope())), at);
+      default -> this;
     };
   }
 }

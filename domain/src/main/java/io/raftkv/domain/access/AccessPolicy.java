@@ -36,6 +36,7 @@ public final class AccessPolicy {
           AccessChange.SetRole _,
           AccessChange.SetScope _,
           AccessChange.SetDisabled _,
+          AccessChange.UpdateUser _,
           AccessChange.AddRole _,
           AccessChange.DeleteRole _,
           AccessChange.GrantPermission _,

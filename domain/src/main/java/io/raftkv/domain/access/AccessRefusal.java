@@ -51,5 +51,8 @@ public enum AccessRefusal {
   ROOT_IS_NO_ADMIN,
 
   /** The user root and its role root must stay as long as authentication is enabled. */
-  ROOT_IS_NEEDED
+  ROOT_IS_NEEDED,
+
+  /** The user's privileges are no longer those that the sender has read. */
+  USER_CHANGED
 }

@@ -11,6 +11,11 @@ public sealed interface AuthEntry
         || (this instanceof NamedRole role && User.isExtendedName(role.name()));
   }
 
+  /** Returns whether this is a user with a {@link Tenancy}, which version 1.3.0 cannot read. */
+  default boolean hasTenancy() {
+    return this instanceof User user && user.scope().tenancy() != null;
+  }
+
   /** Returns the approximate size in the log, in bytes. */
   default int approximateBytes() {
     return switch (this) {
@@ -21,7 +26,7 @@ public sealed interface AuthEntry
           56
               + bytes(user.name())
               + bytes(user.passwordHash())
-              + user.scope().bytes()
+              + user.scope().approximateBytes()
               + user.roles().stream().mapToInt(AuthEntry::bytes).sum();
       case NamedRole role ->
           8

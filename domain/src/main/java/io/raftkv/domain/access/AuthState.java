@@ -66,6 +66,34 @@ public final class AuthState {
     return user == null ? null : user.scope().root();
   }
 
+  /** Returns whether a user has ever had a {@link Tenancy} here. Replicas may differ in that. */
+  public boolean hasHadTenancy() {
+    return content.users.hasHadTenancy();
+  }
+
+  /** Searches all users for an enabled one with exactly this root. */
+  public Optional<User> tenantOf(Key root) {
+    return content.users.all().stream()
+        .filter(user -> !user.disabled() && root.equals(user.scope().root()))
+        .min(Comparator.comparing(User::id));
+  }
+
+  /**
+   * Returns a scope of the primary as a standby with revisions of its own must store it. A tenancy
+   * that is new here starts at the standby's revision.
+   */
+  public Scope renumbered(Scope scope, long revision) {
+    Tenancy wanted = scope.tenancy();
+    return wanted == null
+        ? scope
+        : scope.withTenancy(
+            content.users.all().stream()
+                .map(user -> user.scope().tenancy())
+                .filter(known -> known != null && known.id().equals(wanted.id()))
+                .findAny()
+                .orElseGet(() -> wanted.renumbered(revision)));
+  }
+
   /** Returns whether authentication is enabled for all callers. */
   public boolean isAuthEnabled() {
     return content.authEnabled() != null;

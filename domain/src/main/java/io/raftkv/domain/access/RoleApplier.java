@@ -37,6 +37,7 @@ final class RoleApplier {
       case AccessChange.RevokePermission(String role, KeyRange range) -> revoke(role, range);
       case AccessChange.GrantRole grant -> grant(grant);
       case AccessChange.RevokeRole revoke -> revoke(revoke, keepsAdmin);
+      case AccessChange.UpdateUser update -> update(update);
       case AccessChange.EnableAuth(AuthEnabled authEnabled) -> enableAuth(authEnabled);
       case AccessChange.DisableAuth _ -> {
         content.authEnabled(null);
@@ -115,7 +116,7 @@ final class RoleApplier {
     if (user == null) {
       return AccessRefusal.NO_SUCH_USER;
     }
-    if (!grant.role().equals(NamedRole.ROOT) && content.role(grant.role()) == null) {
+    if (!exists(grant.role())) {
       return AccessRefusal.NO_SUCH_ROLE;
     }
     if (user.roles().contains(grant.role())) {
@@ -140,6 +141,36 @@ final class RoleApplier {
     return revoke.role().equals(NamedRole.ROOT) && isNeeded(user)
         ? AccessRefusal.ROOT_IS_NEEDED
         : users.replace(user, without(user, revoke.role(), revoke.atMillis()), keepsAdmin);
+  }
+
+  private @Nullable AccessRefusal update(AccessChange.UpdateUser update) {
+    User user = content.users.get(update.userId());
+    if (user == null) {
+      return AccessRefusal.NO_SUCH_USER;
+    }
+    if (!user.privileges().equals(update.expected())) {
+      return AccessRefusal.USER_CHANGED;
+    }
+    Privileges next = update.privileges();
+    if (next.role() == Role.ADMIN && !next.scope().isAll()) {
+      return AccessRefusal.SCOPED_ADMIN;
+    }
+    if (next.roles().size() > User.ROLES_MAX) {
+      return AccessRefusal.TOO_MANY_ROLES_OF_USER;
+    }
+    if (!next.roles().stream().allMatch(this::exists)) {
+      return AccessRefusal.NO_SUCH_ROLE;
+    }
+    boolean losesRoot =
+        user.roles().contains(NamedRole.ROOT) && !next.roles().contains(NamedRole.ROOT);
+    return losesRoot && isNeeded(user)
+        ? AccessRefusal.ROOT_IS_NEEDED
+        : users.replace(user, user.withPrivileges(next, update.atMillis()), true);
+  }
+
+  /** Returns whether users can have the role. They can have root before it is added. */
+  private boolean exists(String role) {
+    return role.equals(NamedRole.ROOT) || content.role(role) != null;
   }
 
   private @Nullable AccessRefusal enableAuth(AuthEnabled authEnabled) {

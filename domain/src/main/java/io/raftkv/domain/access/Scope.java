@@ -1,5 +1,6 @@
 package io.raftkv.domain.access;
 
+import io.raftkv.domain.BatchFormat;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
@@ -18,14 +19,16 @@ import org.jspecify.annotations.Nullable;
  *     all keys, and an empty list means no key
  * @param root the prefix that the user does not see, because the keys below it are a store of its
  *     own; null if the user sees whole keys. All prefixes begin with the root
+ * @param tenancy null without a root, and if the root's whole past is its users' own, as for every
+ *     root that was given out before version 2.0.0
  */
-public record Scope(@Nullable List<Key> prefixes, @Nullable Key root) {
+public record Scope(@Nullable List<Key> prefixes, @Nullable Key root, @Nullable Tenancy tenancy) {
   /** The largest size of the prefixes, in bytes. Every node holds all scopes in memory. */
   public static final int BYTES_MAX = 8 * 1024;
 
-  public static final Scope ALL = new Scope(null, null);
+  public static final Scope ALL = new Scope(null, null, null);
 
-  public static final Scope NONE = new Scope(List.of(), null);
+  public static final Scope NONE = new Scope(List.of(), null, null);
 
   /**
    * Sorts the prefixes and drops each prefix that begins with another one. Rejects keys that are
@@ -37,16 +40,23 @@ public record Scope(@Nullable List<Key> prefixes, @Nullable Key root) {
         && (prefixes == null || !prefixes.stream().allMatch(prefix -> isPrefix(root, prefix)))) {
       throw new IllegalArgumentException("a scope with keys that are not below its root");
     }
+    if (root == null && tenancy != null) {
+      throw new IllegalArgumentException("a tenancy without a root");
+    }
   }
 
   /** Returns the scope of all keys that begin with one of the prefixes. */
   public static Scope of(Collection<Key> prefixes) {
-    return new Scope(List.copyOf(prefixes), null);
+    return new Scope(List.copyOf(prefixes), null, null);
   }
 
   /** Returns the scope of a user who sees the keys below the prefix as a store of its own. */
   public static Scope rootedAt(Key prefix) {
-    return new Scope(List.of(prefix), prefix);
+    return new Scope(List.of(prefix), prefix, null);
+  }
+
+  public Scope withTenancy(@Nullable Tenancy other) {
+    return new Scope(prefixes, root, other);
   }
 
   /** Drops redundant prefixes. In ascending order, they follow the prefix that includes them. */
@@ -73,6 +83,19 @@ public record Scope(@Nullable List<Key> prefixes, @Nullable Key root) {
       }
     }
     return bytes;
+  }
+
+  /** Returns the approximate size with the tenancy, in bytes. */
+  public int approximateBytes() {
+    return bytes() + (tenancy == null ? 0 : tenancy.approximateBytes());
+  }
+
+  /** Returns the oldest {@link BatchFormat} that can express the scope. */
+  int format() {
+    if (tenancy != null) {
+      return BatchFormat.THIRTEENTH;
+    }
+    return root == null ? BatchFormat.FIRST : BatchFormat.THIRD;
   }
 
   public boolean isAll() {
@@ -117,7 +140,8 @@ public record Scope(@Nullable List<Key> prefixes, @Nullable Key root) {
         shared.add(prefix);
       }
     }
-    return new Scope(shared, root == null ? other.root : root);
+    Scope rooted = root == null ? other : this;
+    return new Scope(shared, rooted.root, rooted.tenancy);
   }
 
   /**

@@ -128,6 +128,17 @@ public record User(
     return true;
   }
 
+  /** Returns what the user may do. The scope lacks its tenancy, which no caller chooses. */
+  public Privileges privileges() {
+    return new Privileges(role, scope.withTenancy(null), roles, disabled);
+  }
+
+  User withPrivileges(Privileges next, long atMillis) {
+    return changed(
+            passwordHash, next.role(), next.scope(), next.disabled(), loopbackOnly, epoch, atMillis)
+        .withRoles(next.roles(), atMillis);
+  }
+
   User withRole(Role other, long atMillis) {
     return changed(passwordHash, other, scope, disabled, loopbackOnly, epoch, atMillis);
   }

@@ -12,6 +12,7 @@ final class Users {
   private final Map<String, User> byName = new ConcurrentHashMap<>();
   private volatile int admins;
   private volatile int rooted;
+  private volatile boolean hasHadTenancy;
 
   @Nullable User get(UUID id) {
     return byId.get(id);
@@ -32,6 +33,9 @@ final class Users {
 
   /** Adds the user, or replaces the user with the same id and name. */
   void put(User user) {
+    if (user.hasTenancy()) {
+      hasHadTenancy = true;
+    }
     User before = byId.put(user.id(), user);
     byName.put(user.name(), user);
     count((isAdmin(user) ? 1 : 0) - (before != null && isAdmin(before) ? 1 : 0));
@@ -57,6 +61,10 @@ final class Users {
   /** Returns whether some user has a root. */
   boolean hasRoots() {
     return rooted > 0;
+  }
+
+  boolean hasHadTenancy() {
+    return hasHadTenancy;
   }
 
   private void count(int more) {

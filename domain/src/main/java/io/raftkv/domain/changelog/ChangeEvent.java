@@ -82,6 +82,8 @@ public sealed interface ChangeEvent {
     return switch (this) {
       case KeptTogether _, SplitAllowed _ -> BatchFormat.EIGHTH;
       case AccessChanged(AccessChange change) -> Math.max(BatchFormat.SEVENTH, change.format());
+      case LeaseGranted(_, _, LeaseOwner owner) when owner != null && owner.holder() != null ->
+          owner.format();
       case LeaseGranted granted -> BatchFormat.withLease(granted.id(), BatchFormat.SEVENTH);
       default -> BatchFormat.SEVENTH;
     };
@@ -92,7 +94,7 @@ public sealed interface ChangeEvent {
     return 48
         + switch (this) {
           case AccessChanged(AccessChange change) -> change.approximateBytes();
-          case LeaseGranted(_, _, LeaseOwner(Key root)) when root != null -> root.size();
+          case LeaseGranted(_, _, LeaseOwner(Key root, _)) when root != null -> root.size();
           case Committed committed -> 8 * committed.secondaries().size();
           case KeptTogether kept -> kept.keys().range().boundBytes();
           case SplitAllowed allowed -> allowed.range().boundBytes();

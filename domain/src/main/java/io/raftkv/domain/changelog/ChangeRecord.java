@@ -151,9 +151,6 @@ public record ChangeRecord(
 
   /** Returns the oldest {@link BatchFormat} in which a standby can take the record. */
   public int format() {
-    if (label != null) {
-      return BatchFormat.TWELFTH;
-    }
     int format = isPiece() ? BatchFormat.NINTH : BatchFormat.SEVENTH;
     for (KeyWrite write : keys) {
       if (write.content() != null) {
@@ -163,6 +160,6 @@ public record ChangeRecord(
     for (ChangeEvent event : events) {
       format = Math.max(format, event.format());
     }
-    return format;
+    return label == null ? format : Math.max(format, BatchFormat.TWELFTH);
   }
 }

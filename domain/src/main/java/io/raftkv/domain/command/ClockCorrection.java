@@ -109,6 +109,8 @@ public record ClockCorrection(long millis) {
           new AccessChange.SetScope(id, scope, correct(at));
       case AccessChange.SetDisabled(var id, boolean disabled, long at) ->
           new AccessChange.SetDisabled(id, disabled, correct(at));
+      case AccessChange.UpdateUser(var id, var expected, var privileges, long at) ->
+          new AccessChange.UpdateUser(id, expected, privileges, correct(at));
       case AccessChange.SetPassword(var id, var hash, long epoch, long at) ->
           new AccessChange.SetPassword(id, hash, epoch, correct(at));
       case AccessChange.AddKey(ApiKey key) -> new AccessChange.AddKey(correct(key));

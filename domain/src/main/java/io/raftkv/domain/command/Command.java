@@ -665,7 +665,7 @@ public sealed interface Command {
    * @param id any number but {@link #NO_LEASE}
    * @param timeToLiveMillis the time after which the lease ends if nobody renews it. The leader
    *     measures it, since the state machine has no clock
-   * @param owner null while no user has a root, and while a member of the cluster knows no owners
+   * @param owner null if the grant needed no credentials, and no user has a root
    */
   record GrantLease(long id, long timeToLiveMillis, @Nullable LeaseOwner owner)
       implements LeaseCommand {
@@ -683,12 +683,12 @@ public sealed interface Command {
 
     @Override
     public int sizeBytes() {
-      return owner instanceof LeaseOwner(Key root) && root != null ? 32 + root.size() : 32;
+      return owner instanceof LeaseOwner(Key root, _) && root != null ? 48 + root.size() : 48;
     }
 
     @Override
     public int format() {
-      return BatchFormat.withLease(id, owner == null ? BatchFormat.SECOND : BatchFormat.FIFTH);
+      return BatchFormat.withLease(id, owner == null ? BatchFormat.SECOND : owner.format());
     }
   }
 

@@ -11,6 +11,7 @@ import io.raftkv.domain.access.NamedRole;
 import io.raftkv.domain.access.Permission;
 import io.raftkv.domain.access.RevokedToken;
 import io.raftkv.domain.access.Scope;
+import io.raftkv.domain.access.Tenancy;
 import io.raftkv.domain.access.User;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
@@ -52,6 +53,7 @@ public final class StateHash implements AuthStateListener, KeyHash {
   private static final int LEASED_KEY = -5;
   private static final int FLOOR = -8;
   private static final int LEASE_CHECKPOINT = -40;
+  private static final int LEASE_HOLDER = -50;
   private static final int FINGERPRINT = -60;
 
   private final MessageDigest sha256;
@@ -215,16 +217,20 @@ public final class StateHash implements AuthStateListener, KeyHash {
   }
 
   private void digest(Lease lease) {
-    begin(FIXED_BYTES);
+    begin(2 * FIXED_BYTES);
     if (lease.checkpoint() > 0) {
       head.putInt(LEASE_CHECKPOINT).putLong(lease.checkpoint()).putLong(lease.remainingMillis());
+    }
+    if (lease.owner() instanceof LeaseOwner(_, UUID holder) && holder != null) {
+      head.putInt(LEASE_HOLDER);
+      id(holder);
     }
     head.putInt(LEASE)
         .putLong(lease.id())
         .putLong(lease.timeToLiveMillis())
         .putLong(lease.grantIndex());
     sha256.update(head.array(), 0, head.position());
-    if (lease.owner() instanceof LeaseOwner(Key root)) {
+    if (lease.owner() instanceof LeaseOwner(Key root, _)) {
       sha256.update((byte) 1);
       if (root != null) {
         sha256.update(root.asReadOnlyBuffer());
@@ -335,7 +341,7 @@ public final class StateHash implements AuthStateListener, KeyHash {
         3 * FIXED_BYTES
             + user.name().length()
             + password.length
-            + user.scope().bytes()
+            + user.scope().approximateBytes()
             + user.roles().size() * (Integer.BYTES + User.NAME_CHARS_MAX));
     head.putInt(AUTH_STATE);
     fields(2, user.id());
@@ -377,11 +383,20 @@ public final class StateHash implements AuthStateListener, KeyHash {
 
   /**
    * Writes the scope. The number of prefixes is -1 for the scope of all keys. A root comes first,
-   * after -2.
+   * after -2, and before it a tenancy, after -3.
    */
   private void scope(Scope scope) {
     List<Key> prefixes = scope.prefixes();
     Key root = scope.root();
+    if (scope.tenancy() instanceof Tenancy(UUID id, long sinceMillis, var starts)) {
+      head.putInt(-3).putLong(sinceMillis).putInt(starts.size());
+      id(id);
+      for (Tenancy.Start start : starts) {
+        head.putLong(start.revision()).put((byte) (start.isEmpty() ? 1 : 0));
+        bound(start.range().from(), start.range().fromInclusive());
+        bound(start.range().to(), start.range().toInclusive());
+      }
+    }
     if (root != null) {
       root.writeTo(head.putInt(-2).putShort((short) root.size()));
     }

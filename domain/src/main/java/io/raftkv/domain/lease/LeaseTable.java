@@ -42,8 +42,8 @@ public final class LeaseTable {
   @DomainOnly
   public LeaseTable() {}
 
-  /** The number of leases of a root. They share one object for the owner, as a root can be long. */
-  private record Owned(LeaseOwner owner, long leases) {}
+  /** The number of leases of a root. They share one object for the root, which can be long. */
+  private record Owned(Key root, long leases) {}
 
   /**
    * A key that is attached to a lease.
@@ -161,14 +161,14 @@ public final class LeaseTable {
     Lease kept = lease;
     LeaseOwner owner = lease.owner();
     if (owner != null && owner.root() != null) {
-      Owned before = byRoot.getOrDefault(owner.root(), new Owned(owner, 0));
-      byRoot.put(owner.root(), new Owned(before.owner(), before.leases() + 1));
+      Owned before = byRoot.getOrDefault(owner.root(), new Owned(owner.root(), 0));
+      byRoot.put(owner.root(), new Owned(before.root(), before.leases() + 1));
       kept =
           new Lease(
               lease.id(),
               lease.timeToLiveMillis(),
               lease.grantIndex(),
-              before.owner(),
+              new LeaseOwner(before.root(), owner.holder()),
               lease.checkpoint(),
               lease.remainingMillis());
     }
@@ -189,9 +189,9 @@ public final class LeaseTable {
   @DomainOnly
   public void remove(Lease lease) {
     leases.remove(lease.id());
-    if (lease.owner() instanceof LeaseOwner(Key root) && root != null) {
+    if (lease.owner() instanceof LeaseOwner(Key root, _) && root != null) {
       byRoot.computeIfPresent(
-          root, (_, all) -> all.leases() == 1 ? null : new Owned(all.owner(), all.leases() - 1));
+          root, (_, all) -> all.leases() == 1 ? null : new Owned(all.root(), all.leases() - 1));
     }
     endListeners.forEach(listener -> listener.accept(lease));
   }

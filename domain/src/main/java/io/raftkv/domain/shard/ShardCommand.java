@@ -7,6 +7,7 @@ import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * A step that adds, merges or removes shards, or transfers keys between groups. Every step can be
@@ -207,6 +208,11 @@ public sealed interface ShardCommand {
   /** Returns the oldest {@link BatchFormat} that can express the step. */
   default int format() {
     return switch (this) {
+      case InstallAuthState(var entries) when entries.stream().anyMatch(AuthEntry::hasTenancy) ->
+          BatchFormat.THIRTEENTH;
+      case AmendAuthState(_, var removed, var added)
+          when Stream.concat(removed.stream(), added.stream()).anyMatch(AuthEntry::hasTenancy) ->
+          BatchFormat.THIRTEENTH;
       case RequireFences _ -> BatchFormat.SIXTH;
       case Append _, AmendAuthState _, Renumber _, Cancel _, KeepExpired _ -> BatchFormat.FIFTH;
       case CopyLease copy -> formatOf(List.of(copy.lease()));

@@ -89,6 +89,19 @@ public final class ShardMap {
     return live.stream().filter(shard -> !shard.range().and(range).isEmpty()).toList();
   }
 
+  /** Divides the range at the bounds of shards. The parts are in ascending order. */
+  public List<KeyRange> divide(KeyRange range) {
+    List<KeyRange> parts = new ArrayList<>();
+    KeyRanges rest = KeyRanges.of(List.of(range));
+    for (Shard shard : touching(range)) {
+      parts.add(shard.range().and(range));
+      rest = rest.without(shard.range());
+    }
+    parts.addAll(rest.parts());
+    parts.sort(Comparator.comparing(KeyRange::from, Comparator.nullsFirst(Key::compareTo)));
+    return parts;
+  }
+
   /** Returns a no-split range that lies partly in the range; null if there is none. */
   public ShardEntry.@Nullable NoSplitRange cutBy(KeyRange range) {
     return noSplitRanges.stream()

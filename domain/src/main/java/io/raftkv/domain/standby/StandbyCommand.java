@@ -123,7 +123,8 @@ public sealed interface StandbyCommand {
           records.stream()
               .mapToInt(ChangeRecord::format)
               .reduce(renumbers ? Math.max(least, BatchFormat.EIGHTH) : least, Math::max);
-      case BeginCopy _, CopyAuthState _ -> least;
+      case CopyAuthState(var amendment) -> Math.max(least, amendment.format());
+      case BeginCopy _ -> least;
     };
   }
 

@@ -155,8 +155,15 @@ record StandbyApplier(
       keys.beginRevision();
       record.keys().forEach(write -> write(write, renumbers));
     }
-    record.events().forEach(this::apply);
+    record.events().forEach(event -> apply(renumbers ? renumbered(event) : event));
     keys.endCommand(entry, record.atMillis());
+  }
+
+  private ChangeEvent renumbered(ChangeEvent event) {
+    return event instanceof ChangeEvent.AccessChanged(AccessChange change)
+        ? new ChangeEvent.AccessChanged(
+            change.withScope(scope -> authState.renumbered(scope, keys.revision())))
+        : event;
   }
 
   private void write(KeyWrite write, boolean renumbers) {

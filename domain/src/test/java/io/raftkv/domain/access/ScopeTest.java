@@ -77,7 +77,8 @@ final class ScopeTest {
   @Test
   void aRootConfinesThePrefixesAndOutlastsAnIntersection() {
     Key root = Key.of("a/");
-    assertThrows(IllegalArgumentException.class, () -> new Scope(List.of(Key.of("b/")), root));
+    assertThrows(
+        IllegalArgumentException.class, () -> new Scope(List.of(Key.of("b/")), root, null));
     assertEquals(root, Scope.rootedAt(root).and(Access.scope("a/x")).root());
     assertEquals(root, Access.scope("a/x").and(Scope.rootedAt(root)).root());
   }

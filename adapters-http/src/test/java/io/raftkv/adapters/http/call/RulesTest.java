@@ -109,6 +109,7 @@ final class RulesTest extends LockedTestCase {
       ADMIN  GET /auth/users
       ADMIN  POST /auth/users
       ADMIN  GET /auth/users/{id}
+      ADMIN  PATCH /auth/users/{id}
       ADMIN  DELETE /auth/users/{id}
       ADMIN  PUT /auth/users/{id}/role
       ADMIN  PUT /auth/users/{id}/scopes

@@ -85,6 +85,7 @@ final class WireNames {
           entry(AccessChange.DeleteUser.class, "DeleteUser"),
           entry(AccessChange.SetRole.class, "SetRole"),
           entry(AccessChange.SetScope.class, "SetScope"),
+          entry(AccessChange.UpdateUser.class, "UpdateUser"),
           entry(AccessChange.SetDisabled.class, "SetDisabled"),
           entry(AccessChange.SetPassword.class, "SetPassword"),
           entry(AccessChange.AddKey.class, "AddKey"),

@@ -8,6 +8,7 @@ import io.raftkv.domain.access.AuthEnabled;
 import io.raftkv.domain.access.Credential;
 import io.raftkv.domain.access.NamedRole;
 import io.raftkv.domain.access.Permission;
+import io.raftkv.domain.access.Privileges;
 import io.raftkv.domain.access.User;
 import io.raftkv.domain.key.KeyRange;
 import java.nio.ByteBuffer;
@@ -43,6 +44,7 @@ final class AccessCodec {
   private static final byte REVOKE_ROLE = 18;
   private static final byte ENABLE_AUTH = 19;
   private static final byte DISABLE_AUTH = 20;
+  private static final byte UPDATE_USER = 21;
 
   private static final int ID_BYTES = 16;
 
@@ -118,6 +120,8 @@ final class AccessCodec {
       case AccessChange.EnableAuth enable ->
           AuthStateCodec.size(enable.authEnabled().tokenSecret());
       case AccessChange.DisableAuth _ -> 0;
+      case AccessChange.UpdateUser(_, Privileges expected, Privileges next, _) ->
+          ID_BYTES + AuthStateCodec.size(expected) + AuthStateCodec.size(next) + 8;
     };
   }
 
@@ -186,6 +190,12 @@ final class AccessCodec {
       case AccessChange.EnableAuth enable ->
           AuthStateCodec.put(enable.authEnabled().tokenSecret(), out.put(ENABLE_AUTH));
       case AccessChange.DisableAuth _ -> out.put(DISABLE_AUTH);
+      case AccessChange.UpdateUser update -> {
+        AuthStateCodec.put(update.userId(), out.put(UPDATE_USER));
+        AuthStateCodec.put(update.expected(), out);
+        AuthStateCodec.put(update.privileges(), out);
+        out.putLong(update.atMillis());
+      }
     }
   }
 
@@ -232,11 +242,17 @@ final class AccessCodec {
           new AccessChange.RevokeRole(AuthStateCodec.id(in), AuthStateCodec.text(in), in.getLong());
       case ENABLE_AUTH -> new AccessChange.EnableAuth(new AuthEnabled(AuthStateCodec.text(in)));
       case DISABLE_AUTH -> new AccessChange.DisableAuth();
+      case UPDATE_USER ->
+          new AccessChange.UpdateUser(
+              AuthStateCodec.id(in),
+              AuthStateCodec.privileges(in),
+              AuthStateCodec.privileges(in),
+              in.getLong());
       default -> throw new IllegalArgumentException("unknown change of the directory " + tag);
     };
   }
 
-  private static boolean flag(ByteBuffer in) {
+  static boolean flag(ByteBuffer in) {
     byte flag = in.get();
     if (flag != 0 && flag != 1) {
       throw new IllegalArgumentException("a flag is 0 or 1, not " + flag);

@@ -7,9 +7,11 @@ import io.raftkv.domain.access.AuthRevision;
 import io.raftkv.domain.access.KeyDigest;
 import io.raftkv.domain.access.NamedRole;
 import io.raftkv.domain.access.Permission;
+import io.raftkv.domain.access.Privileges;
 import io.raftkv.domain.access.RevokedToken;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.Scope;
+import io.raftkv.domain.access.Tenancy;
 import io.raftkv.domain.access.User;
 import io.raftkv.domain.key.Key;
 import java.nio.BufferUnderflowException;
@@ -41,6 +43,9 @@ public final class AuthStateCodec {
 
   /** Comes before the root of a scope that has one, and then the prefixes. */
   private static final int ROOT = 0xFFFE;
+
+  /** Comes before the tenancy of a scope that has one, and then the root. */
+  private static final int TENANCY = 0xFFFD;
 
   private static final int ID_BYTES = 16;
 
@@ -97,7 +102,22 @@ public final class AuthStateCodec {
   }
 
   static int size(Scope scope) {
-    return (scope.root() == null ? 2 : 4) + scope.bytes();
+    Tenancy tenancy = scope.tenancy();
+    return (tenancy == null ? 0 : 2 + size(tenancy))
+        + (scope.root() == null ? 2 : 4)
+        + scope.bytes();
+  }
+
+  private static int size(Tenancy tenancy) {
+    return ID_BYTES
+        + 8
+        + SequenceCodec.size(tenancy.starts(), one -> RangeCodec.size(one.range()) + 9);
+  }
+
+  static int size(Privileges privileges) {
+    return 2
+        + size(privileges.scope())
+        + SequenceCodec.size(privileges.roles(), AuthStateCodec::size);
   }
 
   static int size(String text) {
@@ -166,6 +186,9 @@ public final class AuthStateCodec {
   static void put(Scope scope, ByteBuffer out) {
     List<Key> prefixes = scope.prefixes();
     Key root = scope.root();
+    if (scope.tenancy() != null) {
+      put(scope.tenancy(), out.putShort((short) TENANCY));
+    }
     if (root != null) {
       root.writeTo(out.putShort((short) ROOT).putShort((short) root.size()));
     }
@@ -173,13 +196,28 @@ public final class AuthStateCodec {
       out.putShort((short) ALL_KEYS);
       return;
     }
-    if (prefixes.size() >= ROOT) {
-      throw new IllegalArgumentException("a scope has fewer than " + ROOT + " prefixes");
+    if (prefixes.size() >= TENANCY) {
+      throw new IllegalArgumentException("a scope has fewer than " + TENANCY + " prefixes");
     }
     out.putShort((short) prefixes.size());
     for (Key prefix : prefixes) {
       prefix.writeTo(out.putShort((short) prefix.size()));
     }
+  }
+
+  private static void put(Tenancy tenancy, ByteBuffer out) {
+    put(tenancy.id(), out);
+    out.putLong(tenancy.sinceMillis()).putInt(tenancy.starts().size());
+    for (Tenancy.Start start : tenancy.starts()) {
+      RangeCodec.encode(start.range(), out);
+      out.putLong(start.revision()).put((byte) (start.isEmpty() ? 1 : 0));
+    }
+  }
+
+  static void put(Privileges privileges, ByteBuffer out) {
+    put(privileges.scope(), out.put((byte) privileges.role().level()));
+    SequenceCodec.put(privileges.roles(), AuthStateCodec::put, out);
+    out.put((byte) (privileges.disabled() ? 1 : 0));
   }
 
   static void put(String text, ByteBuffer out) {
@@ -284,19 +322,33 @@ public final class AuthStateCodec {
 
   static Scope scope(ByteBuffer in) {
     int count = in.getShort() & 0xFFFF;
+    Tenancy tenancy = null;
+    if (count == TENANCY) {
+      tenancy = new Tenancy(id(in), in.getLong(), SequenceCodec.list(in, AuthStateCodec::start));
+      count = in.getShort() & 0xFFFF;
+    }
     Key root = null;
     if (count == ROOT) {
       root = Key.wrap(SequenceCodec.bytes(in, in.getShort() & 0xFFFF));
       count = in.getShort() & 0xFFFF;
     }
     if (count == ALL_KEYS) {
-      return new Scope(null, root);
+      return new Scope(null, root, tenancy);
     }
     List<Key> prefixes = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       prefixes.add(Key.wrap(SequenceCodec.bytes(in, in.getShort() & 0xFFFF)));
     }
-    return new Scope(prefixes, root);
+    return new Scope(prefixes, root, tenancy);
+  }
+
+  private static Tenancy.Start start(ByteBuffer in) {
+    return new Tenancy.Start(RangeCodec.decode(in), in.getLong(), AccessCodec.flag(in));
+  }
+
+  static Privileges privileges(ByteBuffer in) {
+    return new Privileges(
+        role(in), scope(in), SequenceCodec.list(in, AuthStateCodec::text), AccessCodec.flag(in));
   }
 
   static String text(ByteBuffer in) {

@@ -41,6 +41,9 @@ public final class ChangeLogCodec implements ChangeCodec {
   /** The format of packed batches that have a label. */
   private static final byte LABELS_FORMAT = 5;
 
+  /** The format of packed batches that have a lease's holder, a tenancy or an update of a user. */
+  private static final byte HOLDERS_FORMAT = 6;
+
   /** The tag of a label in a record that is not packed, before that of the author. */
   private static final byte LABEL = 3;
 
@@ -82,6 +85,7 @@ public final class ChangeLogCodec implements ChangeCodec {
     ByteBuffer out = ByteBuffer.allocate(18 + size(batch.from()) + size(batch.to()) + restBytes);
     byte format =
         switch (recordFormat) {
+          case BatchFormat.THIRTEENTH -> HOLDERS_FORMAT;
           case BatchFormat.TWELFTH -> LABELS_FORMAT;
           case BatchFormat.ELEVENTH -> NEGATIVE_LEASES_FORMAT;
           default -> hasOffsets ? PIECES_FORMAT : PACKED_FORMAT;
@@ -120,8 +124,8 @@ public final class ChangeLogCodec implements ChangeCodec {
     ByteBuffer in = bytes.slice();
     try {
       int format = in.get() & 0xFF;
-      if (format > LABELS_FORMAT) {
-        throw new NewerFormatException(what, format, LABELS_FORMAT);
+      if (format > HOLDERS_FORMAT) {
+        throw new NewerFormatException(what, format, HOLDERS_FORMAT);
       }
       T decoded = reader.apply(in);
       if (format < FIRST_FORMAT || in.hasRemaining()) {

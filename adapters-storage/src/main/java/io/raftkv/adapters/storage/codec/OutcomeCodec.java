@@ -237,6 +237,7 @@ public final class OutcomeCodec {
       case NO_ROOT_USER -> 18;
       case ROOT_IS_NO_ADMIN -> 19;
       case ROOT_IS_NEEDED -> 20;
+      case USER_CHANGED -> 21;
     };
   }
 

@@ -35,6 +35,7 @@
  * setStoreId := storeId:u64, not 0
  * grantLease := leaseId:u64 timeToLiveMillis:u64     revokeLease := leaseId:u64
  * owner    := 0 (none) | 1 (the users without a root) | 2 key (the users with this root)
+ *           | 3 holder:id owner (which is 1 or 2; only in format 13)
  * checkpointLeases := term:u64 number:u64 count:u32
  *             (leaseId:u64 grantIndex:u64 remainingMillis:u64)*
  * endLeases := term:u64 count:u32 (leaseId:u64 grantIndex:u64)*
@@ -48,6 +49,8 @@
  *           | 16 revokePermission role:text range | 17 grantRole userId role:text atMillis:i64
  *           | 18 revokeRole userId role:text atMillis:i64 | 19 enableAuth tokenSecret:text
  *           | 20 disableAuth   (13 to 20 only in format 3)
+ *           | 21 updateUser userId privileges (expected) privileges atMillis:i64   (format 13)
+ * privileges := role scope count:u32 namedRole:text* disabled:u8
  * deleteRange := count:u32 range*  keysAtMost:u32 bytesAtMost:u64 whole:u8 deletedBefore:u64
  * range    := flags:u8 (1 lower bound, 2 inclusive, 4 upper bound, 8 inclusive)  key? key?
  *           | 16 key (the range of this key alone)
@@ -143,6 +146,8 @@
  * revokedToken := id userId expiresMillis:i64
  * role     := 1 read | 2 write | 3 admin      scope := 0xFFFF (all keys) or count:u16 key*
  *             | 0xFFFE key (the root) count:u16 key*   (only in format 3)
+ *             | 0xFFFD tenancy scope (which has a root; only in format 13)
+ * tenancy  := id sinceMillis:i64 count:u32 (range revision:u64 isEmpty:u8)*
  * id       := u128, a UUID                    text  := length:u8 UTF-8
  *
  * standbyCommand := 1 primary:u64 token:u64 discards:u8 (follow) | 2 successor:u64 (demote)
@@ -155,8 +160,8 @@
  *             (0 | 1 position)  completeMillis:i64
  * changeBatch := format:u8  storeId:u64  position (from)  position (to)  completeMillis:i64
  *             end:u8 (0 partial, 1 current, 2 final, 3 relayed)  count:u32
- *             (record* in format 1 | packed* in formats 2 to 5; 4 if a leaseId has its top bit set,
- *             5 with a label)
+ *             (record* in format 1 | packed* in formats 2 to 6; 4 if a leaseId has its top bit set,
+ *             5 with a label, 6 with an event that needs format 13 of commands)
  * packed   := group:n  revision:d  index:d  atMillis:d  (atMillis - revisionMillis):n
  *             [-offset:n]  ordinal:n  [3 label | 4 (the last label)]
  *             (0 | 1 author:u128 | 2 (the last author))  count:n packedKey*  count:n event*

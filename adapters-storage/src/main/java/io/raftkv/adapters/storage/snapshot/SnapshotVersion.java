@@ -86,7 +86,9 @@ enum SnapshotVersion {
 
   /** Returns the least version that has everything in the state, apart from its view. */
   static SnapshotVersion leastFor(StateSource image) {
-    if (hasFingerprints(image)) {
+    if (hasFingerprints(image)
+        || hasHolders(image)
+        || image.authEntries().stream().anyMatch(AuthEntry::hasTenancy)) {
       return FINGERPRINTS;
     }
     if (hasNegativeLeases(image)) {
@@ -150,6 +152,11 @@ enum SnapshotVersion {
 
   private static boolean hasCheckpoints(StateSource image) {
     return image.leases().stream().anyMatch(lease -> lease.checkpoint() > 0);
+  }
+
+  private static boolean hasHolders(StateSource image) {
+    return image.leases().stream()
+        .anyMatch(lease -> lease.owner() != null && lease.owner().holder() != null);
   }
 
   private static boolean hasOwners(StateSource image) {

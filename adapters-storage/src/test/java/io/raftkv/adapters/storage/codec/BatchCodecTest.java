@@ -15,9 +15,11 @@ import io.raftkv.domain.access.KeyDigest;
 import io.raftkv.domain.access.LeaseOwner;
 import io.raftkv.domain.access.NamedRole;
 import io.raftkv.domain.access.Permission;
+import io.raftkv.domain.access.Privileges;
 import io.raftkv.domain.access.RevokedToken;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.Scope;
+import io.raftkv.domain.access.Tenancy;
 import io.raftkv.domain.access.User;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
@@ -261,7 +263,8 @@ final class BatchCodecTest {
   }
 
   private AccessChange accessChange() {
-    return switch (random.nextInt(20)) {
+    return switch (random.nextInt(21)) {
+      case 20 -> new AccessChange.UpdateUser(uuid(), privileges(), privileges(), random.nextLong());
       case 0 -> new AccessChange.CreateFirstAdmin(user(), random.nextBoolean() ? null : apiKey());
       case 1 -> new AccessChange.AddUser(user());
       case 2 -> new AccessChange.DeleteUser(uuid());
@@ -336,8 +339,20 @@ final class BatchCodecTest {
     return Role.ofLevel(random.nextInt(1, 4));
   }
 
+  private Privileges privileges() {
+    return new Privileges(role(), scope(), List.of("b", "a"), random.nextBoolean());
+  }
+
+  private Tenancy.Start start() {
+    return new Tenancy.Start(
+        KeyRange.prefix(key().toByteArray()), random.nextLong(), random.nextBoolean());
+  }
+
   private Scope scope() {
-    return switch (random.nextInt(4)) {
+    return switch (random.nextInt(5)) {
+      case 4 ->
+          Scope.rootedAt(key())
+              .withTenancy(new Tenancy(uuid(), random.nextLong(), List.of(start(), start())));
       case 0 -> Scope.ALL;
       case 1 -> Scope.NONE;
       case 2 -> Scope.rootedAt(key());
@@ -346,7 +361,9 @@ final class BatchCodecTest {
   }
 
   private @Nullable LeaseOwner owner() {
-    return random.nextBoolean() ? null : new LeaseOwner(scope().root());
+    return random.nextBoolean()
+        ? null
+        : new LeaseOwner(scope().root(), random.nextBoolean() ? null : uuid());
   }
 
   private UUID uuid() {

@@ -80,7 +80,7 @@ final class EveryCommandTest {
           "CheckpointLeases",
           "" /* only negative ids of leases */,
           "Labeled",
-          "" /* only fingerprints of requests */);
+          "UpdateUser");
 
   private static final Key KEY = Key.of("k");
   private static final Command.Put PUT = new Command.Put(KEY, Value.of("v"), 9, Precondition.NONE);

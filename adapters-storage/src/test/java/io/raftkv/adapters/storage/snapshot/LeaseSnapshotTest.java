@@ -92,7 +92,7 @@ final class LeaseSnapshotTest {
 
   @Test
   void aCheckpointIsHashedAndNeedsFormat16UntilItsLeaseEnds() throws Exception {
-    apply(new Command.GrantLease(9, 7_000, new LeaseOwner(Key.of("root/"))));
+    apply(new Command.GrantLease(9, 7_000, new LeaseOwner(Key.of("root/"), null)));
     var before = machine.view().hash();
     apply(new Command.CheckpointLeases(3, 1, List.of(new Command.LeaseTime(9, index, 2_000))));
     assertNotEquals(before, machine.view().hash());

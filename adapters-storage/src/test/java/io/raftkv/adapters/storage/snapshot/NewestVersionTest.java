@@ -14,6 +14,7 @@ import io.raftkv.domain.access.NamedRole;
 import io.raftkv.domain.access.Permission;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.Scope;
+import io.raftkv.domain.access.Tenancy;
 import io.raftkv.domain.access.User;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
@@ -174,11 +175,36 @@ final class NewestVersionTest {
   }
 
   @Test
+  void holdersOfLeasesAndTenanciesNeedVersion19() throws Exception {
+    apply(new Command.GrantLease(1, 5_000, new LeaseOwner(null, new UUID(1, 2))));
+    assertEquals(19, version(write()));
+    apply(new Command.RevokeLease(1));
+    Tenancy tenancy =
+        new Tenancy(
+            new UUID(3, 4),
+            5,
+            List.of(new Tenancy.Start(KeyRange.prefix(new byte[] {'t'}), 6, true)));
+    Scope scope = Scope.rootedAt(Key.of("t")).withTenancy(tenancy);
+    apply(
+        new Command.ChangeAccess(
+            new AccessChange.AddUser(
+                new User(new UUID(1, 2), "acme", "", Role.WRITE, scope, false, false, 0, 1, 1))));
+    assertEquals(19, version(write()));
+    apply(new Command.GrantLease(2, 5_000, LeaseOwner.of(new UUID(1, 2), scope)));
+
+    StateMachine restarted = machine();
+    StateLoader loader = restarted.loader();
+    restarted.install(loader, folder.load(write(), loader).view());
+    assertEquals(machine.leases().all(), restarted.leases().all());
+    assertEquals(machine.authState().entries(), restarted.authState().entries());
+  }
+
+  @Test
   void ownersOfLeasesSurviveARestartAndARestore() throws Exception {
     apply(new Command.GrantLease(1, 5_000));
     assertEquals(6, version(write()));
     apply(new Command.GrantLease(2, 5_000, LeaseOwner.NO_ROOT));
-    apply(new Command.GrantLease(3, 5_000, new LeaseOwner(Key.of("t/"))));
+    apply(new Command.GrantLease(3, 5_000, new LeaseOwner(Key.of("t/"), null)));
     SnapshotFolder.Stored stored = write();
     assertEquals(9, version(stored));
     assertFalse(hasShards(stored));

@@ -68,7 +68,7 @@ final class SnapshotReaderFuzzTest implements FuzzTarget<StateMachine> {
     Permission permission = new Permission(Permission.Type.of(1), RANGE);
     return List.of(
         new Command.SetStoreId(5),
-        new Command.GrantLease(7, 5_000, new LeaseOwner(Key.of("a"))),
+        new Command.GrantLease(7, 5_000, new LeaseOwner(Key.of("a"), null)),
         new Command.Idempotent(new RequestId("c", 1), put),
         new Command.Idempotent(new RequestId("c", 2), new Command.Batch(List.of(put, put))),
         new Command.Put(Key.of("b"), Value.EMPTY, 0, Precondition.NONE),

@@ -4,6 +4,8 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.domain.access.AccessRefusal;
 import io.raftkv.domain.access.Denial;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** The reply to a request about users, passwords, tokens or API keys. */
 public sealed interface AccountReply<T> {
@@ -41,4 +43,13 @@ public sealed interface AccountReply<T> {
 
   /** The change may have been made, or may still be made. */
   record Unknown<T>(String reason) implements AccountReply<T> {}
+
+  /** Continues with the value of a success, or passes the failure on. */
+  @SuppressWarnings("unchecked") // only Done has a value of the type
+  default <U> CompletableFuture<AccountReply<U>> andThen(
+      Function<T, CompletableFuture<AccountReply<U>>> next) {
+    return this instanceof Done<T>(T value)
+        ? next.apply(value)
+        : CompletableFuture.completedFuture((AccountReply<U>) this);
+  }
 }

@@ -2,6 +2,7 @@ package io.raftkv.application.api.auth;
 
 import io.raftkv.application.api.Caller;
 import io.raftkv.domain.access.ApiKey;
+import io.raftkv.domain.access.Privileges;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.access.User;
@@ -84,6 +85,15 @@ public interface Accounts {
 
   /** Changes which keys a user may reach. A user without a role may then read them. */
   CompletableFuture<AccountReply<User>> setScope(Caller.Known caller, UUID id, Scope scope);
+
+  /**
+   * Replaces all of a user's privileges at once, or changes nothing.
+   *
+   * @param expected the {@link User#privileges} that the caller has read; the reply is {@code
+   *     USER_CHANGED} if the user has others by now
+   */
+  CompletableFuture<AccountReply<User>> updateUser(
+      Caller.Known caller, UUID id, Privileges expected, Privileges wanted);
 
   /** Disables or enables a user. */
   CompletableFuture<AccountReply<User>> setDisabled(Caller.Known caller, UUID id, boolean disabled);

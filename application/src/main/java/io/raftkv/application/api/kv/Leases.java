@@ -16,7 +16,8 @@ import java.util.concurrent.CompletableFuture;
  * of its checkpoint, and time during which the leader could not serve clients does not count.
  *
  * <p>A lease belongs to the root of the caller who granted it, and does not exist for other roots.
- * All roots share the ids.
+ * All roots share the ids. While a lease has no keys, only its holder and callers who may write all
+ * keys can use it.
  *
  * <p>Thread-safe; no method blocks. Futures complete as those of {@link KeyValueStore}.
  */

@@ -13,8 +13,12 @@ public sealed interface SizesReply extends KvReply
   /** The size of the keys at which a page ends, in bytes. */
   int KEY_BYTES_MAX = 256 << 10;
 
-  /** The size of one version of a key. */
-  record Size(Key key, int valueBytes) {}
+  /**
+   * The size of one version of a key.
+   *
+   * @param replacedAt the revision that has replaced or removed the version; 0 for an existing key
+   */
+  record Size(Key key, int valueBytes, long replacedAt) {}
 
   /** A page of existing keys, in their order. It is empty only if no more follow. */
   record Current(List<Size> sizes, boolean hasMore) implements SizesReply {
@@ -74,7 +78,7 @@ public sealed interface SizesReply extends KvReply
       if (keyBytes >= KEY_BYTES_MAX) {
         return new Current(sizes, true);
       }
-      sizes.add(new Size(entry.key(), entry.versioned().value().size()));
+      sizes.add(new Size(entry.key(), entry.versioned().value().size(), 0));
       keyBytes += sizes.getLast().key().size();
     }
     return new Current(sizes, page.hasMore());
@@ -89,7 +93,7 @@ public sealed interface SizesReply extends KvReply
   default SizesReply withKeys(UnaryOperator<Key> convert) {
     List<Size> others =
         sizes().stream()
-            .map(size -> new Size(convert.apply(size.key()), size.valueBytes()))
+            .map(size -> new Size(convert.apply(size.key()), size.valueBytes(), size.replacedAt()))
             .toList();
     return switch (this) {
       case Current page -> new Current(others, page.hasMore());

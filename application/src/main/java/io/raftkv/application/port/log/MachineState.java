@@ -37,6 +37,9 @@ record MachineState(StateMachine machine, GrowthObserver growth) implements Repl
 
   @Override
   public int formatInUse() {
+    if (machine.authState().hasHadTenancy()) {
+      return BatchFormat.THIRTEENTH; // each lease of the tenant names it
+    }
     if (machine.leases().hasHadCheckpoint()) {
       return BatchFormat.TENTH; // a renewal may have to clear one
     }

@@ -110,7 +110,13 @@ public final class AccessUseCases {
             Duration.ofHours(1),
             RealTime.environment(clock));
     accounts =
-        new AccountService(authStore, passwords, keyUsage, tenants, RealTime.environment(clock));
+        new AccountService(
+            authStore,
+            passwords,
+            keyUsage,
+            tenants,
+            storesOf(store, machine),
+            RealTime.environment(clock));
     roles = new RoleService(authStore, RealTime.environment(clock));
   }
 

@@ -137,6 +137,35 @@ final class LeaseAccessTest {
     assertEquals(1, done(scoped.revoke(leaseWith("app/b"))).keys());
   }
 
+  @Test
+  void aLeaseWithoutKeysIsSafeFromOtherUsersWithScopes() {
+    Scope app = Scope.of(List.of(Key.of("app/")));
+    var _ = add("ann", Role.WRITE, app);
+    var _ = add("bob", Role.WRITE, app);
+    KeyValueStore ann = live.access().access().store(login("ann"));
+    KeyValueStore bob = live.access().access().store(login("bob"));
+    long lease = done(ann.leases().grant(LONG, Leases.ANY_ID)).id();
+    Command.Put put =
+        new Command.Put(
+            Key.of("app/k"), Value.EMPTY, Command.NO_DEADLINE, Precondition.NONE, lease);
+
+    assertDenied(Denial.OWNER, bob.leases().revoke(lease));
+    assertDenied(Denial.OWNER, bob.leases().renew(lease));
+    assertEquals(new WriteReply.Denied(Denial.OWNER), bob.put(put, null).join());
+    assertEquals(lease, done(leases(admin()).renew(lease)).id());
+    assertEquals(lease, done(leases(login("ann")).renew(lease)).id());
+
+    assertInstanceOf(WriteReply.Applied.class, ann.put(put, null).join());
+    assertEquals(1, done(bob.leases().revoke(lease)).keys(), "now its keys decide, as in etcd");
+  }
+
+  @Test
+  void aLeaseOfAnEarlierVersionStillServesUsersWithScopes() {
+    var _ = add("ann", Role.WRITE, Scope.of(List.of(Key.of("app/"))));
+    var _ = live.groupCommit().submit(new Command.GrantLease(7, LONG.toMillis())).join();
+    assertEquals(7, done(leases(login("ann")).renew(7)).id());
+  }
+
   /**
    * The callers were admitted before they lost their rights, perhaps at a node that lags behind.
    */

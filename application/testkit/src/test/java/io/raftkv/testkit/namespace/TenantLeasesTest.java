@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.api.Caller;
-import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.api.kv.LeaseReply;
@@ -17,14 +16,10 @@ import io.raftkv.application.api.kv.Transaction;
 import io.raftkv.application.api.kv.TxnReply;
 import io.raftkv.application.api.lock.LockReply;
 import io.raftkv.application.api.lock.Locks;
-import io.raftkv.application.port.log.AppendReply;
-import io.raftkv.application.port.log.ReplicatedLog;
-import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.command.Command;
-import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.RequestId;
@@ -37,7 +32,6 @@ import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.testkit.ScopedCallers;
 import io.raftkv.testkit.ScriptedLog;
 import io.raftkv.testkit.TestStore;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -51,32 +45,12 @@ final class TenantLeasesTest {
   private static final WriteReply NOT_FOUND = new WriteReply.Applied(new Outcome.LeaseNotFound());
   private static final Key KEY = Key.of("k");
 
-  private volatile boolean hasOldMember;
   private final TestStore live =
-      new TestStore(this::log, new Retention(1_000, 1 << 24), InstantSource.system());
+      new TestStore(ScriptedLog::new, new Retention(1_000, 1 << 24), InstantSource.system());
   private final ScopedCallers callers = new ScopedCallers(live);
   private final Caller.Known betaUser = callers.caller("beta", Role.WRITE, root("t/beta/"));
   private final KeyValueStore beta = live.access().access().store(betaUser);
   private final KeyValueStore acme = callers.store("acme", Role.WRITE, root("t/acme/"));
-
-  /** Returns a log that can refuse owners, as a cluster with an old member does. */
-  private ReplicatedLog log(ReplicatedState state) {
-    ScriptedLog log = new ScriptedLog(state);
-    return (ReplicatedLog)
-        Proxy.newProxyInstance(
-            getClass().getClassLoader(),
-            new Class<?>[] {ReplicatedLog.class},
-            (_, method, arguments) ->
-                hasOldMember && method.getName().equals("append") && namesOwner(arguments[0])
-                    ? CompletableFuture.completedFuture(new AppendReply.Refused(Refusal.UPGRADING))
-                    : method.invoke(log, arguments));
-  }
-
-  private static boolean namesOwner(Object batch) {
-    return ((CommandBatch) batch).commands().getFirst()
-            instanceof Command.Authenticated(_, Command.GrantLease grant)
-        && grant.owner() != null;
-  }
 
   @AfterEach
   void close() {
@@ -172,13 +146,34 @@ final class TenantLeasesTest {
   @Test
   void usersWithTheSameRootOrAllItsKeysReachALease() {
     long id = grant(acme, Leases.ANY_ID);
-
-    for (Scope scope : List.of(root("t/acme/"), root("t/"), Scope.ALL)) {
+    for (Scope scope : List.of(root("t/acme/"), Scope.ALL)) {
       KeyValueStore other = callers.store("user" + scope.bytes(), Role.WRITE, scope);
       assertEquals(List.of(id), listed(other, 100));
       assertEquals(id, done(other.leases().renew(id)).id());
     }
+    KeyValueStore outer = callers.store("outer", Role.WRITE, root("t/"));
+    assertOutOfReach(outer, KEY, id);
+    attach(acme, id);
+    assertEquals(List.of(id), listed(outer, 100));
+    assertEquals(id, done(outer.leases().renew(id)).id());
     assertOutOfReach(callers.store("inner", Role.WRITE, root("t/acme/in/")), KEY, id);
+  }
+
+  @Test
+  void theLeasesOfAFormerTenantDoNotExist() {
+    long id = grant(live.access().access().store(betaUser), Leases.ANY_ID);
+    var _ =
+        live.access().accounts().deleteUser(callers.admin(), betaUser.principal().userId()).join();
+    assertOutOfReach(callers.store("next", Role.WRITE, root("t/beta/")), KEY, id);
+  }
+
+  /** Grants a lease as a store without tenants and credentials does, and attaches a key to it. */
+  private long grantWithoutOwner(long id, String... keys) {
+    var _ = live.groupCommit().submit(new Command.GrantLease(id, LIFE.toMillis())).join();
+    for (String key : keys) {
+      var _ = live.store().put(put(Key.of(key), id), null).join();
+    }
+    return id;
   }
 
   /** The id may have gone to another root since the node authorized the revocation. */
@@ -204,17 +199,12 @@ final class TenantLeasesTest {
   }
 
   @Test
-  void aLeaseWithoutAnOwnerServesItsUsersAndBelongsToTheRootOfItsKeys() {
-    hasOldMember = true;
-    long id = grant(acme, 7);
-    long ofBeta = grant(beta, 8);
-    hasOldMember = false;
-
-    assertEquals(List.of(), listed(beta, 100));
+  void aLeaseWithoutAnOwnerBelongsToTheRootOfItsKeys() {
+    assertOutOfReach(beta, KEY, grantWithoutOwner(6));
+    long id = grantWithoutOwner(7, "t/acme/k");
     assertEquals(id, done(acme.leases().renew(id)).id());
-    attach(acme, id);
     assertOutOfReach(beta, KEY, id);
-    attach(beta, ofBeta);
+    long ofBeta = grantWithoutOwner(8, "t/beta/k");
     // A group with keys of the lease in a shard cannot tell whose the lease is, so a page can
     // consist of foreign leases.
     Command lend = new Command.ShardOp(new ShardCommand.RegisterLeases(1, List.of(id)));
@@ -227,12 +217,7 @@ final class TenantLeasesTest {
   /** A root could attach its key to the lease of another one before leases had owners. */
   @Test
   void noRootEndsOrKeepsALeaseThatHasKeysOfAnotherRoot() {
-    hasOldMember = true;
-    long id = grant(acme, 7);
-    hasOldMember = false;
-    attach(acme, id);
-    var _ = live.store().put(put(Key.of("t/beta/old"), id), null).join();
-
+    long id = grantWithoutOwner(7, "t/acme/k", "t/beta/old");
     WriteReply denied = new WriteReply.Denied(Denial.SCOPE);
     assertEquals(List.of(Key.of("old")), done(beta.leases().show(id, 9)).keys());
     assertEquals(new LeaseReply.Failed<>(denied), beta.leases().revoke(id).join());

@@ -7,6 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.domain.access.AccessChange;
+import io.raftkv.domain.access.Role;
+import io.raftkv.domain.access.Scope;
+import io.raftkv.domain.access.Tenancy;
+import io.raftkv.domain.access.User;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.key.Key;
@@ -17,6 +22,7 @@ import io.raftkv.domain.shard.ShardEntry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -61,6 +67,51 @@ class ShardedPrimaryTest {
                 sites.write("a");
                 assertNotEquals(seen, read(sites.east, "a").modRevision());
               }
+            });
+  }
+
+  @Test
+  void aTenancyStartsAtTheStandbysOwnRevision() {
+    new Sites(1, true)
+        .play(
+            sites -> {
+              sites.split();
+              sites.write("s");
+              sites.rest();
+              long before = sites.west.first().view().revision();
+              Tenancy.Start start =
+                  new Tenancy.Start(
+                      KeyRange.prefix(new byte[] {'s'}),
+                      read(sites.east, "s").modRevision(),
+                      false);
+              Scope scope =
+                  Scope.rootedAt(Key.of("s"))
+                      .withTenancy(new Tenancy(new UUID(1, 1), 1, List.of(start)));
+              for (String name : List.of("first", "second")) {
+                User user =
+                    new User(
+                        new UUID(2, name.length()),
+                        name,
+                        "",
+                        Role.WRITE,
+                        scope,
+                        false,
+                        false,
+                        0,
+                        1,
+                        1);
+                var _ =
+                    submit(sites.east, new Command.ChangeAccess(new AccessChange.AddUser(user)));
+                sites.rest();
+                sites.write("s");
+                sites.rest();
+              }
+
+              for (User user : sites.west.first().authState().users()) {
+                Tenancy tenancy = Objects.requireNonNull(user.scope().tenancy());
+                assertEquals(before, tenancy.starts().getFirst().revision(), user.name());
+              }
+              assertEquals(2, sites.west.first().authState().users().size());
             });
   }
 

@@ -149,6 +149,56 @@ final class TenantIT {
     assertLeasesFillTheQuota(again, admin.node().client());
   }
 
+  /** The root lies in two groups, whose revisions are far apart, which merge afterwards. */
+  @Test
+  @Timeout(600)
+  void aRootThatIsGivenOutAgainHasNoPastInAnyShard() throws Exception {
+    ClusterProcesses cluster =
+        CLUSTERS.open(
+            new Loopback(),
+            "--shards.balance-every=0s",
+            "--auth.enabled=true",
+            "--auth.admin-key=" + ADMIN_KEY,
+            "--auth.jwt-secret=a-guessable-one");
+    cluster.add().identify("X-API-Key", ADMIN_KEY);
+    cluster.startAll();
+    ShardAdmin admin = new ShardAdmin(cluster.node("n1"));
+    NodeClient root = admin.node().client();
+    long shard = admin.split("acme/m/");
+    for (int i = 0; i < 30; i++) {
+      assertEquals(2, root.put("acme/a", "former").status() / 100);
+    }
+    assertEquals(201, root.put("acme/m/k", "former").status());
+    String then = root.get("/time").json().text("time");
+    assertEquals(204, root.delete("acme/a").status());
+    assertEquals(204, root.delete("acme/m/k").status());
+
+    String user = "{\"username\":\"acme\",\"password\":\"" + PASSWORD + "\"";
+    post(root, "/auth/users", user + ",\"role\":\"write\",\"root\":\"acme/\"}");
+    NodeClient anybody =
+        new NodeClient(http, URI.create("http://" + admin.node().addresses().httpAddress()));
+    NodeClient tenant =
+        anybody.with(
+            "Authorization", "Bearer " + post(anybody, "/auth/login", user + "}").text("token"));
+    assertEquals(201, tenant.put("m/k", "own").status());
+    var _ = admin.begin("DELETE", "/" + shard, "");
+    admin.awaitStage(shard, "ended");
+
+    for (String path :
+        List.of(
+            "/history/%sa?value_encoding=text",
+            "/history/%sm/k?value_encoding=text",
+            "/keys/%sa?at=" + then,
+            "/keys/%sm/k?at=" + then,
+            "/keys?prefix=%s&values=true&value_encoding=text&at=" + then)) {
+      assertTrue(root.get(path.formatted("acme/")).body().contains("former"), path);
+      NodeResponse seen = tenant.get(path.formatted(""));
+      assertTrue(seen.status() == 200 || seen.status() == 404, seen.toString());
+      assertFalse(seen.body().contains("former"), seen.toString());
+    }
+    assertTrue(tenant.get("/history/m/k?value_encoding=text").body().contains("own"));
+  }
+
   private void restoreAll(ClusterProcesses cluster, Path backup) throws Exception {
     for (ClusterNode node : cluster.nodes()) {
       node.wipe();

@@ -342,7 +342,7 @@ final class ReleaseRecorder {
     return key;
   }
 
-  /** Grants a lease that belongs to a namespace, which needs batches of format 5. */
+  /** Grants a lease that belongs to a tenancy, which needs batches of format 13. */
   private static void grantAsTenant(ServerClient client) throws IOException {
     String token = postForField(client, 200, "/auth/login", login("bob", PASSWORD), "token");
     String lease = "{\"ttl\":\"8760h\",\"id\":\"b1\"}";
@@ -365,6 +365,8 @@ final class ReleaseRecorder {
       post(client, key, "/auth/users/" + id + "/grant", "{\"role\":\"" + role + "\"}");
     }
     post(client, key, "/auth/users/" + id + "/revoke", "{\"role\":\"root\"}");
+    String update = "{\"role\":\"read\",\"root\":\"a/\"}"; // needs format 13, as does each tenancy
+    assertEquals(200, client.call("PATCH", "/auth/users/" + id, update, "X-API-Key", key).status());
     assertEquals(
         204, client.call("DELETE", "/auth/roles/short-lived", "", "X-API-Key", key).status());
   }

@@ -39,6 +39,7 @@ public final class AccountJson {
     json.writeBooleanField("disabled", user.disabled());
     scopes(json, user.scope());
     Json.writeStrings(json, "named_roles", user.roles());
+    json.writeStringField("etag", UserUpdates.etag(user));
   }
 
   /**
@@ -169,7 +170,7 @@ public final class AccountJson {
     return prefixes.isEmpty() ? Scope.ALL : Scope.of(prefixes);
   }
 
-  private static RequestException invalidScope(String message) {
+  static RequestException invalidScope(String message) {
     return RequestException.badRequest("invalid_scope", message);
   }
 

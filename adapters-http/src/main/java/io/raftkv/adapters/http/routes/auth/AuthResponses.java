@@ -25,6 +25,10 @@ public final class AuthResponses {
   /** Refuses conditions and idempotency keys, which work only for writes of keys. */
   public static void refuseConditions(HttpCall call) {
     Preconditions.refuse(call.requestHeaders());
+    refuseIdempotencyKey(call);
+  }
+
+  static void refuseIdempotencyKey(HttpCall call) {
     if (call.requestHeaders().contains(IDEMPOTENCY_KEY)) {
       throw RequestException.badRequest(
           "invalid_request", "Idempotency-Key is for writes of keys; leave it out here");

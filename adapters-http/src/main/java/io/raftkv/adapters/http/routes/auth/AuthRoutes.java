@@ -38,7 +38,11 @@ public final class AuthRoutes {
         .add(
             Route.at("/auth/logout")
                 .ofAccounts()
-                .on(Methods.POST, Rule.OWN_ACCOUNT, "revoke the token", accounts::logout))
+                .on(
+                    Methods.POST,
+                    Rule.OWN_ACCOUNT,
+                    "end the session, with all its tokens",
+                    accounts::logout))
         .add(
             Route.at("/auth/me")
                 .ofAccounts()
@@ -64,6 +68,11 @@ public final class AuthRoutes {
             Route.at("/auth/users/{id}")
                 .ofAccounts()
                 .on(Methods.GET, Rule.MANAGE_ACCESS, "get a user", users::get)
+                .on(
+                    Methods.PATCH,
+                    Rule.MANAGE_ACCESS,
+                    "change several of a user's rights at once",
+                    users::update)
                 .on(
                     Methods.DELETE,
                     Rule.MANAGE_ACCESS,

@@ -1,16 +1,22 @@
 package io.raftkv.adapters.http.routes.auth;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.message.RequestException;
+import io.raftkv.adapters.http.routes.common.Preconditions;
 import io.raftkv.adapters.http.routes.kv.KeyDetailRoutes;
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.auth.AccountReply;
 import io.raftkv.application.api.auth.Accounts;
 import io.raftkv.application.api.auth.Accounts.NewUser;
 import io.raftkv.application.api.auth.Roles;
+import io.raftkv.application.problem.AccountProblems;
 import io.raftkv.domain.access.AccessRefusal;
+import io.raftkv.domain.access.Privileges;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.User;
+import io.raftkv.domain.command.Precondition;
+import io.undertow.util.Headers;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -24,6 +30,8 @@ record UserRoutes(Accounts accounts, Roles roles) {
       Set.of("username", PASSWORD, "role", "scopes", "root");
   private static final Set<String> ROLE_FIELDS = Set.of("role");
   private static final Set<String> SCOPE_FIELDS = Set.of("scopes", "root");
+  private static final Set<String> UPDATE_FIELDS =
+      Set.of("role", "scopes", "root", "named_roles", "disabled");
   private static final Set<String> PASSWORD_FIELDS = Set.of(NEW_PASSWORD);
 
   /** The approximate size of a user as JSON, without the scopes. */
@@ -51,6 +59,7 @@ record UserRoutes(Accounts accounts, Roles roles) {
   }
 
   private static void respond(HttpCall call, int status, User user) {
+    call.header(Headers.ETAG, UserUpdates.etag(user));
     call.json(status, json -> AccountJson.user(json, user));
   }
 
@@ -72,6 +81,31 @@ record UserRoutes(Accounts accounts, Roles roles) {
           AuthResponses.await(
               call, accounts.addUser(call.knownCaller(), user), added -> respond(call, 201, added));
         });
+  }
+
+  void update(HttpCall call) {
+    AuthResponses.refuseIdempotencyKey(call);
+    Precondition condition = Preconditions.ofPut(call.requestHeaders());
+    UUID id = id(call);
+    KeyDetailRoutes.parseBody(
+        call,
+        UPDATE_FIELDS,
+        body ->
+            AuthResponses.await(
+                call,
+                accounts.user(call.knownCaller(), id),
+                user -> update(call, user, condition, body)));
+  }
+
+  private void update(HttpCall call, User user, Precondition condition, JsonNode body) {
+    if (!UserUpdates.matches(condition, user)) {
+      throw RequestException.of(AccountProblems.of(AccessRefusal.USER_CHANGED));
+    }
+    Privileges wanted = UserUpdates.merged(user, body, call.options().maxKeyBytes());
+    AuthResponses.await(
+        call,
+        accounts.updateUser(call.knownCaller(), user.id(), user.privileges(), wanted),
+        updated -> respond(call, 200, updated));
   }
 
   void delete(HttpCall call) {

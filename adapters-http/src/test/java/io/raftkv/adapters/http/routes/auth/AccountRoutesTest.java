@@ -12,9 +12,11 @@ import io.raftkv.adapters.http.RawHttp;
 import io.raftkv.adapters.http.ServedStore;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.Scope;
+import io.raftkv.domain.key.Key;
 import io.raftkv.testkit.access.AccessUseCases;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -149,6 +151,70 @@ final class AccountRoutesTest extends LockedTestCase {
     assertError(401, "unauthenticated", get("/auth/me", first));
     assertEquals(200, get("/auth/me", second).status());
     assertError(400, "token_required", send("POST", "/auth/logout", "", AS_ADMIN));
+  }
+
+  @Test
+  void logoutEndsTheTokensFromBeforeAndAfterARefresh() throws IOException {
+    user("ann", Role.READ, Scope.ALL);
+    String first = login("ann");
+    String second = refreshed(first);
+    String third = refreshed(second);
+    assertEquals(200, send("POST", "/auth/logout", "", second).status());
+    for (String token : List.of(first, second, third)) {
+      assertError(401, "unauthenticated", get("/auth/me", token));
+    }
+  }
+
+  private String refreshed(String token) throws IOException {
+    return "Authorization: Bearer "
+        + json(send("POST", "/auth/refresh", "", token)).required("token").asText();
+  }
+
+  private RawHttp.Response patch(String path, String body, String etag) throws IOException {
+    return send("PATCH", path, body.replace('\'', '"'), AS_ADMIN, "If-Match: " + etag);
+  }
+
+  private String pathOf(String name) throws IOException {
+    return USERS + "/" + json(get("/auth/me", login(name))).required("id").asText();
+  }
+
+  @Test
+  void aUserIsUpdatedWholeOrNotAtAll() throws IOException {
+    user("ann", Role.READ, Scope.of(List.of(Key.of("a/"))));
+    assertEquals(201, send("POST", "/auth/roles", "{\"name\":\"app\"}", AS_ADMIN).status());
+    String ann = pathOf("ann");
+    JsonNode before = json(get(ann, AS_ADMIN));
+    String etag = get(ann, AS_ADMIN).header("ETag");
+    assertEquals(etag, before.required("etag").asText());
+
+    assertError(400, "scoped_admin", patch(ann, "{'named_roles':['app'],'role':'admin'}", etag));
+    assertError(404, "role_not_found", patch(ann, "{'named_roles':['x'],'role':'write'}", etag));
+    assertError(400, "invalid_scope", patch(ann, "{'root':'t/','scopes':[]}", etag));
+    for (String body : List.of("{'scopes':null}", "{'disabled':1}", "{'named_roles':[1]}")) {
+      assertError(400, "invalid_request", patch(ann, body, etag));
+    }
+    assertEquals(before, json(get(ann, AS_ADMIN)));
+
+    JsonNode after =
+        json(
+            patch(ann, "{'role':'write','root':'t/','named_roles':['app'],'disabled':true}", etag));
+    assertEquals("write", after.required("role").asText());
+    assertEquals("t/", after.required("root").asText());
+    assertEquals("[\"app\"]", after.required("named_roles").toString());
+    assertTrue(after.required("disabled").asBoolean());
+    assertError(412, "user_changed", patch(ann, "{'disabled':false}", etag));
+    assertEquals("t/", json(patch(ann, "{'disabled':false}", "*")).required("root").asText());
+  }
+
+  @Test
+  void anUpdateGivesNoKeysUnaskedAndKeepsAnAdmin() throws IOException {
+    user("ann", Role.READ, Scope.ALL);
+    String ann = pathOf("ann");
+    assertEquals("none", json(patch(ann, "{'role':'none'}", "*")).required("role").asText());
+    assertError(400, "invalid_scope", patch(ann, "{'role':'write'}", "*"));
+    assertEquals(200, patch(ann, "{'role':'write','scopes':['a/']}", "*").status());
+    String admin = USERS + "/" + json(get("/auth/me", AS_ADMIN)).required("id").asText();
+    assertError(409, "last_admin", patch(admin, "{'role':'read'}", "*"));
   }
 
   @Test

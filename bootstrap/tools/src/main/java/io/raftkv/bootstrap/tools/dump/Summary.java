@@ -33,6 +33,7 @@ record Summary(String kind, String object) {
           new Summary("set_scope", "user=" + set.userId() + " scope=" + set.scope());
       case AccessChange.SetDisabled set ->
           new Summary("set_disabled", "user=" + set.userId() + " disabled=" + set.disabled());
+      case AccessChange.UpdateUser update -> new Summary("update_user", "user=" + update.userId());
       case AccessChange.SetPassword set -> new Summary("set_password", "user=" + set.userId());
       case AccessChange.AddKey add ->
           new Summary("add_api_key", "api_key=" + add.key().id() + " user=" + add.key().userId());

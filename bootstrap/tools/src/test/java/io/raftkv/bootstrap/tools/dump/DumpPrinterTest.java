@@ -141,7 +141,7 @@ final class DumpPrinterTest {
     sink.lease(new Lease(1, 2, 3, null));
     sink.lease(new Lease(2, 9, 3).withCheckpoint(4, 5));
     sink.lease(new Lease(4, 5, 6, LeaseOwner.NO_ROOT));
-    sink.lease(new Lease(LEASE, 7, 8, new LeaseOwner(BINARY_KEY)));
+    sink.lease(new Lease(LEASE, 7, 8, new LeaseOwner(BINARY_KEY, null)));
     sink.key(KEY, VersionedValue.copy(Value.EMPTY, 1, 2, 3, Command.NO_DEADLINE, Command.NO_LEASE));
     sink.key(ODD_KEY, VersionedValue.copy(BINARY_VALUE, 4, 5, 6, TIME, Command.NO_LEASE));
     sink.key(BINARY_KEY, VersionedValue.copy(VALUE, 7, 8, 9, Command.NO_DEADLINE, LEASE));
@@ -162,7 +162,7 @@ final class DumpPrinterTest {
             new Command.SetStoreId(-2),
             new Command.GrantLease(1, 2, null),
             new Command.GrantLease(3, 4, LeaseOwner.NO_ROOT),
-            new Command.GrantLease(LEASE, 5, new LeaseOwner(ODD_KEY)),
+            new Command.GrantLease(LEASE, 5, new LeaseOwner(ODD_KEY, null)),
             new Command.RevokeLease(LEASE),
             new Command.RevokeLease(Command.NO_LEASE),
             new Command.CheckpointLeases(1, 2, List.of(new Command.LeaseTime(LEASE, 3, 4))),
@@ -255,7 +255,8 @@ final class DumpPrinterTest {
         new AccessChange.GrantRole(ID, "app", TIME),
         new AccessChange.RevokeRole(ID, "app", TIME),
         new AccessChange.EnableAuth(new AuthEnabled("s".repeat(43))),
-        new AccessChange.DisableAuth());
+        new AccessChange.DisableAuth(),
+        new AccessChange.UpdateUser(ID, user.privileges(), user.privileges(), TIME));
   }
 
   private static List<ShardCommand> shardCommands() {

@@ -59,6 +59,7 @@ final class EtcdAuthErrors {
           TOO_MANY_USERS,
           TOO_MANY_KEYS,
           PASSWORD_CHANGED,
+          USER_CHANGED,
           SCOPED_ADMIN,
           TOO_MANY_ROLES,
           TOO_MANY_PERMISSIONS,
