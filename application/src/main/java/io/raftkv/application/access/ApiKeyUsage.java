@@ -9,13 +9,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
  * Records when API keys were last used. Each use is recorded in memory. At intervals the records go
- * to the auth state, many keys in one command, so that no request costs a write. If the node stops,
- * its records since the last report are lost.
+ * to the auth state, many keys in one command, so that no request waits for a write. A key is
+ * recorded at most once a minute. If the node is killed, its records since the last report are
+ * lost.
  *
  * <p>Thread-safe.
  *
@@ -30,6 +32,7 @@ public final class ApiKeyUsage {
   private final Map<UUID, Long> noted = new ConcurrentHashMap<>();
   private final Supplier<AuthState> authState;
   private final GroupCommit groupCommit;
+  private volatile CompletableFuture<?> underWay = CompletableFuture.completedFuture(null);
 
   /** Creates the tracker, whose reports reach the auth state through the log. */
   public ApiKeyUsage(Supplier<AuthState> authState, GroupCommit groupCommit) {
@@ -61,9 +64,9 @@ public final class ApiKeyUsage {
         uses.add(new AccessChange.Use(use.getKey(), use.getValue()));
       }
     }
-    if (!uses.isEmpty()) {
+    if (!uses.isEmpty() && underWay.isDone()) {
       // If the command is refused, the next call repeats it.
-      var _ = groupCommit.submit(new Command.ChangeAccess(new AccessChange.RecordKeyUse(uses)));
+      underWay = groupCommit.submit(new Command.ChangeAccess(new AccessChange.RecordKeyUse(uses)));
     }
   }
 

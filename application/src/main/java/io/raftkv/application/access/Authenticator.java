@@ -57,6 +57,11 @@ final class Authenticator {
       return switch (credentials) {
         case Credentials.ApiKey(String text) when text.length() <= KEY_CHARS_MAX ->
             new Result.Uncertain(reason);
+        case Credentials.Bearer(String text, _)
+            when tokens.dependsOnUsers()
+                && text.length() <= TOKEN_CHARS_MAX
+                && tokens.verify(text) == null ->
+            new Result.Uncertain(reason);
         case Credentials.Certificate _ -> new Result.Uncertain(reason);
         case Credentials.ApiKey _,
             Credentials.Bearer _,

@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The leader does this at once. A follower does it if the leader has not, since a leader may
  * still run without access control while the nodes are restarted one by one.
  *
+ * <p>A user who has the name but is no admin is changed only by a reset. Each node with that
+ * setting resets the password as it starts, and never later, whether it leads or not.
+ *
  * <p>Internal: any release may change its members.
  */
 public final class AdminBootstrap {
@@ -108,6 +111,15 @@ public final class AdminBootstrap {
     return secrets.reset();
   }
 
+  /** Returns whether there is no admin, and another user has the first user's name. */
+  public boolean isBlocked() {
+    return !secrets.reset()
+        && readGate.hasCaughtUp()
+        && authState.get().user(ADMIN) instanceof User user
+        && (!user.isAdmin() || user.disabled())
+        && !authState.get().hasAdmin();
+  }
+
   /** Returns whether the first user still has the default password. */
   public boolean hasDefaultPassword() {
     User admin = authState.get().user(ADMIN);
@@ -129,13 +141,16 @@ public final class AdminBootstrap {
    * @return completes when the attempt has ended
    */
   public CompletableFuture<?> attempt() {
-    if (underWay.isDone() && !isDone() && (leads.getAsBoolean() || isOverdue())) {
+    if (underWay.isDone()
+        && !isDone()
+        && !isBlocked()
+        && (leads.getAsBoolean() || secrets.reset() || isOverdue())) {
       underWay =
           readGate
               .whenReadable(ReadConsistency.LINEARIZABLE)
               .thenCompose(
                   reached ->
-                      reached.refusal() != null || isFulfilled()
+                      reached.refusal() != null || isFulfilled() || isBlocked()
                           ? CompletableFuture.completedFuture(null)
                           : make());
     }
@@ -154,7 +169,23 @@ public final class AdminBootstrap {
     return !now.isBefore(missingSince.plus(FOLLOWER_DELAY));
   }
 
+  /** Resets no password that another node has reset already, since that would end its tokens. */
   private CompletableFuture<?> make() {
+    String password = secrets.password();
+    User user = authState.get().user(ADMIN);
+    if (password == null || user == null || user.role() != Role.ADMIN || user.disabled()) {
+      return hashAndPropose();
+    }
+    return passwords
+        .matches(password, user.passwordHash())
+        .thenCompose(
+            matches -> {
+              reset = matches;
+              return matches ? CompletableFuture.completedFuture(null) : hashAndPropose();
+            });
+  }
+
+  private CompletableFuture<?> hashAndPropose() {
     String password = secrets.password();
     return passwords
         .hash(password == null ? ADMIN : password)
@@ -172,7 +203,7 @@ public final class AdminBootstrap {
         new User(
             environment.newId(), ADMIN, hash, Role.ADMIN, Scope.ALL, false, byDefault, 0, now, now);
     AccessChange change =
-        secrets.reset() && authState.get().hasAdmin()
+        secrets.reset() && (authState.get().hasAdmin() || authState.get().user(ADMIN) != null)
             ? new AccessChange.ResetAdmin(admin)
             : new AccessChange.CreateFirstAdmin(admin, key(admin, now));
     return groupCommit

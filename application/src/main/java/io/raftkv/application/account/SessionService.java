@@ -135,7 +135,8 @@ public final class SessionService implements Sessions {
     limiter.succeeded(name, origin);
     observer.attempt(Method.PASSWORD, Outcome.SUCCESS);
     authStore.audit().record(name, "password", origin, LOGIN, "", Verdict.ALLOWED, "");
-    return new AccountReply.Done<>(session(user, user.epoch(), isRenewable));
+    return new AccountReply.Done<>(
+        session(user, new Credential.Token(environment.newId(), user.epoch()), isRenewable));
   }
 
   /** Returns why the login failed, for the audit log only. */
@@ -151,18 +152,18 @@ public final class SessionService implements Sessions {
         : "the password was changed during the login";
   }
 
-  /** Issues a token that becomes invalid together with the other tokens of this epoch. */
-  private Session session(User user, long epoch, boolean isRenewable) {
+  /** Issues a token that ends together with the other tokens of this id, or of this epoch. */
+  private Session session(User user, Credential.Token session, boolean isRenewable) {
     long issued = clock.millis() / 1000 * 1000;
     long expires = issued + Math.max(1, tokenLife.toSeconds()) * 1000;
     String token =
         tokens.issue(
             new Tokens.Claims(
-                environment.newId(),
+                session.id(),
                 user.id(),
                 user.name(),
                 user.role(),
-                epoch,
+                session.epoch(),
                 issued,
                 expires,
                 isRenewable));
@@ -170,10 +171,9 @@ public final class SessionService implements Sessions {
   }
 
   /**
-   * Issues a new token to a caller who sent a valid one. First this node must apply every
-   * revocation that was acknowledged before the call: a revocation names the id of one token, and
-   * the new token has another id. The new token keeps the old epoch, so that a change of the
-   * password ends both.
+   * Issues a new token to a caller who sent a valid one. It keeps the id and the epoch, so that a
+   * logout or a new password ends all tokens of the session. First this node must apply every
+   * revocation that was acknowledged before the call, or the new token could outlive its record.
    */
   @Override
   public CompletableFuture<AccountReply<Session>> refresh(Caller.Known caller) {
@@ -190,7 +190,7 @@ public final class SessionService implements Sessions {
           User user = authStore.now().user(caller.principal().userId());
           return user == null
               ? new AccountReply.Denied<>(Denial.NO_USER)
-              : new AccountReply.Done<>(session(user, token.epoch(), false));
+              : new AccountReply.Done<>(session(user, token, false));
         });
   }
 
@@ -208,8 +208,9 @@ public final class SessionService implements Sessions {
   }
 
   /**
-   * Revokes the caller's token. The revocation is kept for the lifetime of a token and one more
-   * day. Without that day, a node whose clock is ahead would forget the revocation too early.
+   * Revokes all tokens of the caller's session. The revocation is kept for the lifetime of a token
+   * and one more day. Without that day, a node whose clock is ahead would forget the revocation too
+   * early.
    */
   @Override
   public CompletableFuture<AccountReply<User>> logout(Caller.Known caller) {

@@ -4,7 +4,6 @@ import io.raftkv.application.access.ApiKeyUsage;
 import io.raftkv.application.account.AdminBootstrap;
 import io.raftkv.application.api.admin.Standby;
 import io.raftkv.application.port.ServerLog;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -12,35 +11,26 @@ import java.util.Optional;
 /** The periodic work of access control: the first user, the use of API keys, and warnings. */
 public final class AuthMaintenance {
   private static final Duration FIRST_USER = Duration.ofMillis(200);
-  private static final Duration KEY_USE = Duration.ofMinutes(1);
-
-  /** The least length of a secret by RFC 7518, section 3.2: that of HMAC-SHA256's output. */
-  private static final int SECRET_BYTES_MIN = 32;
+  private static final Duration KEY_USE = Duration.ofSeconds(1);
 
   private final Optional<AdminBootstrap> firstAdmin;
   private final ApiKeyUsage keyUsage;
   private final Standby standby;
 
-  private final List<String> secrets;
   private final ServerLog log;
   private boolean warned;
+  private boolean hasReportedName;
 
   /**
    * Creates the maintenance.
    *
    * @param firstAdmin empty if the node's settings do not enable access control
-   * @param secrets the configured secrets of tokens
    */
   public AuthMaintenance(
-      Optional<AdminBootstrap> firstAdmin,
-      ApiKeyUsage keyUsage,
-      Standby standby,
-      List<String> secrets,
-      ServerLog log) {
+      Optional<AdminBootstrap> firstAdmin, ApiKeyUsage keyUsage, Standby standby, ServerLog log) {
     this.firstAdmin = firstAdmin;
     this.keyUsage = keyUsage;
     this.standby = standby;
-    this.secrets = secrets;
     this.log = log;
   }
 
@@ -63,6 +53,14 @@ public final class AuthMaintenance {
     Standby.Status status = standby.status();
     if (!status.takesWrites() && !status.isWaiting()) {
       return; // each attempt would hash a password in vain
+    }
+    if (first.isBlocked() && !hasReportedName) {
+      hasReportedName = true;
+      log.warn(
+          getClass(),
+          "no request can be served: the store has no admin, and its user admin has fewer rights or"
+              + " is disabled; to make that user an admin with a new password, start once with"
+              + " auth.reset_admin and auth.admin_password");
     }
     PeriodicTask.logFailure(
         first.attempt(), log, getClass(), "the first user could not be created; retrying");
@@ -92,17 +90,6 @@ public final class AuthMaintenance {
           "auth.admin_key is ignored: there were already users when it was set; create API keys by"
               + " POST /auth/api-keys");
     }
-    if (secrets.stream().anyMatch(AuthMaintenance::isShort)) {
-      log.warn(
-          getClass(),
-          "auth.jwt_secret is shorter than "
-              + SECRET_BYTES_MIN
-              + " bytes, so that it can be guessed; choose a random one of 32 bytes or more");
-    }
-  }
-
-  private static boolean isShort(String secret) {
-    return secret.getBytes(StandardCharsets.UTF_8).length < SECRET_BYTES_MIN;
   }
 
   /** Records in the auth state which API keys were used. */

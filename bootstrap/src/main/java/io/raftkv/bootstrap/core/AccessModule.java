@@ -187,6 +187,6 @@ public interface AccessModule {
                     () -> cluster.leadership().isLeader(),
                     first.environment()))
             : Optional.empty();
-    return new AuthMaintenance(firstAdmin, keyUsage, standby, options.tokenSecrets(), log);
+    return new AuthMaintenance(firstAdmin, keyUsage, standby, log);
   }
 }

@@ -3,7 +3,6 @@ package io.raftkv.bootstrap.core;
 import io.raftkv.application.account.AdminBootstrap;
 import io.raftkv.application.api.auth.Credentials;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
@@ -14,7 +13,6 @@ import java.util.function.BooleanSupplier;
  * @param wasEnabled whether the store needs credentials since it has had access control before
  * @param allowsAnonymous whether callers without credentials are admitted all the same
  * @param soleKey the only key that may use the node; empty for normal access control
- * @param tokenSecrets the configured secrets of tokens
  */
 public record AccessOptions(
     boolean isEnabled,
@@ -22,5 +20,4 @@ public record AccessOptions(
     boolean allowsAnonymous,
     Optional<Credentials.ApiKey> soleKey,
     AdminBootstrap.Secrets firstAdmin,
-    List<String> tokenSecrets,
     Duration tokenLife) {}

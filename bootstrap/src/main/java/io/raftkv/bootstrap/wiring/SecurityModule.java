@@ -22,6 +22,7 @@ import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.EtcdSettings;
 import io.raftkv.bootstrap.config.SecuritySettings;
 import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.config.TokenSecrets;
 import io.raftkv.bootstrap.config.TransitionSettings;
 import io.raftkv.bootstrap.core.AccessOptions;
 import io.raftkv.bootstrap.node.LazyPasswordHasher;
@@ -57,7 +58,6 @@ interface SecurityModule {
             given(configuration.value(Settings.ADMIN_PASSWORD)),
             given(configuration.value(Settings.ADMIN_KEY)),
             configuration.value(Settings.RESET_ADMIN)),
-        configuration.value(Settings.JWT_SECRET),
         configuration.value(Settings.TOKEN_EXPIRY));
   }
 
@@ -74,7 +74,12 @@ interface SecurityModule {
     Tokens own =
         secrets.isEmpty()
             ? new AuthStateTokens(cluster::auth, life, clock)
-            : new JwtTokens(secrets, life, clock);
+            : new JwtTokens(
+                secrets,
+                TokenSecrets.guessable(configuration),
+                id -> cluster.auth().user(id),
+                life,
+                clock);
     Path file = configuration.value(EtcdSettings.TOKEN_KEY_FILE).orElse(null);
     if (file == null) {
       return own;

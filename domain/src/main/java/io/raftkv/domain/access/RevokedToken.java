@@ -5,7 +5,7 @@ import java.util.UUID;
 /**
  * A token that is refused although it has not expired.
  *
- * @param id the token's {@code jti}
+ * @param id the token's {@code jti}, which its refreshed tokens share
  * @param expiresMillis the time until which the revocation is remembered, in milliseconds since the
  *     epoch
  */

@@ -48,6 +48,13 @@ public interface Tokens {
   @Nullable Claims verify(String token);
 
   /**
+   * Returns whether {@link #verify} may refuse a token until this node knows its user's password.
+   */
+  default boolean dependsOnUsers() {
+    return false;
+  }
+
+  /**
    * The claims in a token that a trusted issuer has signed for a client of etcd.
    *
    * @param authRevision the last revision of the auth state at which the token is valid

@@ -13,7 +13,11 @@ import io.raftkv.application.log.ReadGate;
 import io.raftkv.application.port.auth.Passwords;
 import io.raftkv.application.port.log.ReadBarrier;
 import io.raftkv.application.port.log.ReplicatedState;
+import io.raftkv.domain.access.AccessChange;
+import io.raftkv.domain.access.Role;
+import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.access.User;
+import io.raftkv.domain.command.Command;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.StateMachine;
@@ -23,6 +27,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
@@ -139,9 +144,38 @@ final class AdminBootstrapTest {
 
     AdminBootstrap resetting = follower(new AdminBootstrap.Secrets("another", null, true), millis);
     resetting.attempt().join();
-    millis.addAndGet(60_000);
-    resetting.attempt().join();
-    assertEquals("plain:chosen", admin().passwordHash(), "only a leader resets a password");
+    assertTrue(resetting.isDone(), "or it would reset the password whenever it begins to lead");
+    assertEquals("plain:another", admin().passwordHash());
+  }
+
+  @Test
+  void aResetThatAnotherNodeHasMadeEndsNoTokens() {
+    AdminBootstrap.Secrets secrets = new AdminBootstrap.Secrets("again", null, true);
+    firstAdmin(new PlainPasswords(), secrets).attempt().join();
+    User before = admin();
+    AdminBootstrap later = firstAdmin(new PlainPasswords(), secrets);
+    later.attempt().join();
+    assertTrue(later.isDone());
+    assertEquals(before, admin());
+  }
+
+  @Test
+  void aUserNamedAdminIsChangedOnlyByAReset() {
+    User reader =
+        new User(new UUID(1, 2), "admin", "plain:own", Role.READ, Scope.ALL, false, false, 0, 1, 1);
+    var _ = groupCommit.submit(new Command.ChangeAccess(new AccessChange.AddUser(reader))).join();
+    AdminBootstrap first =
+        firstAdmin(new PlainPasswords(), new AdminBootstrap.Secrets("new", null, false));
+    first.attempt().join();
+    assertTrue(first.isBlocked());
+    assertEquals(reader, admin());
+
+    firstAdmin(new PlainPasswords(), new AdminBootstrap.Secrets("new", null, true))
+        .attempt()
+        .join();
+    assertEquals(reader.id(), admin().id());
+    assertEquals(Role.ADMIN, admin().role());
+    assertTrue(first.isDone());
   }
 
   private AdminBootstrap follower(AdminBootstrap.Secrets secrets, AtomicLong millis) {

@@ -22,7 +22,6 @@ import io.raftkv.simulation.engine.SimulatedProcess;
 import io.raftkv.simulation.log.StoredSnapshot;
 import jakarta.inject.Singleton;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 
 /** The simulated machine of a server. */
@@ -71,7 +70,6 @@ interface SimulatedPorts {
         false,
         Optional.empty(),
         new AdminBootstrap.Secrets("password", Server.ADMIN_KEY, false),
-        List.of(),
         Duration.ofHours(1));
   }
 

@@ -33,7 +33,6 @@ final class AccessIT {
   private static final String ADMIN_KEY = "rftkv_of-the-configuration-4711";
   private static final String ANN = "ann-in-the-woodwork";
   private static final String DEFAULT_PASSWORD = "still has the default password";
-  private static final String SHORT_SECRET = "is shorter than 32 bytes";
 
   @TempDir Path folder;
 
@@ -155,13 +154,11 @@ final class AccessIT {
       served.expect(401, token, "GET", "/keys/a");
       served.process().killHard();
     }
-    // The warning about the default password would come before the one about the secret.
     try (Served served = start(withAuth("AUTH__JWT_SECRET", "short-but-secret"))) {
-      awaitOutput(served.process(), SHORT_SECRET);
-      assertFalse(served.process().out().contains(DEFAULT_PASSWORD), served.process().out());
       assertFalse(served.process().out().contains("short-but-secret"), served.process().out());
       assertEquals(401, served.login("admin", "admin").status());
       served.expect(200, served.token("admin", PASSWORD), "GET", "/keys/a");
+      assertFalse(served.process().out().contains(DEFAULT_PASSWORD), served.process().out());
       served.process().killHard();
     }
     Map<String, String> reset = withAuth("AUTH__RESET_ADMIN", "true", "AUTH__ADMIN_PASSWORD", ANN);

@@ -103,6 +103,11 @@ public final class ExternalTokens implements Tokens {
   }
 
   @Override
+  public boolean dependsOnUsers() {
+    return own.dependsOnUsers();
+  }
+
+  @Override
   public @Nullable ExternalClaims verifyExternal(String token) {
     ByteBuffer digest = JwtTokens.digest(token);
     ExternalClaims known = verified.getIfPresent(digest);

@@ -11,25 +11,31 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.raftkv.application.port.auth.Tokens;
 import io.raftkv.domain.access.Role;
+import io.raftkv.domain.access.User;
 import io.raftkv.domain.hash.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The issuer and verifier of JSON Web Tokens. HMAC-SHA256 is the only algorithm that is accepted.
  * The first secret signs and all secrets verify, so a secret can be replaced while tokens signed
  * with it are still valid.
+ *
+ * <p>A guessable secret signs only together with the user's password hash, as in Django. The hash
+ * has a random salt, is the same on all nodes and on a standby, and no API shows it.
  *
  * <p>Verified tokens are remembered by their SHA-256, so a client's next request costs a hash and
  * no signature check. Thread-safe.
@@ -43,9 +49,11 @@ public final class JwtTokens implements Tokens {
   private static final String RENEWABLE = "renewable";
   private static final int REMEMBERED_MAX = 10_000;
 
-  private final Algorithm signer;
+  private final List<String> secrets;
+  private final Set<String> guessable;
+  private final Function<UUID, @Nullable User> users;
   private final long lifeMillis;
-  private final List<JWTVerifier> verifiers = new ArrayList<>();
+  private final Clock clock;
   private final Cache<ByteBuffer, Claims> verified =
       Caffeine.newBuilder().maximumSize(REMEMBERED_MAX).executor(Runnable::run).build();
 
@@ -53,32 +61,61 @@ public final class JwtTokens implements Tokens {
    * Creates tokens that the first secret signs.
    *
    * @param secrets the secrets, at least one
+   * @param guessable those of the secrets that must not sign alone
+   * @param users returns a user as this node knows it now
    * @param life the longest time for which a token is valid after its issue. It also ends tokens
    *     that were issued with a later expiry.
    */
-  public JwtTokens(List<String> secrets, Duration life, InstantSource clock) {
+  public JwtTokens(
+      List<String> secrets,
+      Set<String> guessable,
+      Function<UUID, @Nullable User> users,
+      Duration life,
+      InstantSource clock) {
+    this.secrets = List.copyOf(secrets);
+    this.guessable = Set.copyOf(guessable);
+    this.users = users;
     this.lifeMillis = life.toMillis();
-    this.signer = algorithm(secrets.getFirst());
-    for (String secret : secrets) {
-      JWTVerifier.BaseVerification verification =
-          (JWTVerifier.BaseVerification)
-              JWT.require(algorithm(secret))
-                  .withIssuer(ISSUER)
-                  .withClaimPresence("exp")
-                  .acceptExpiresAt(Integer.MAX_VALUE) // the caller knows of renewals, and decides
-                  .withClaimPresence("iat")
-                  .ignoreIssuedAt() // the issuing node's clock may be ahead
-                  .withClaimPresence("jti");
-      verifiers.add(verification.build(clock.withZone(ZoneOffset.UTC)));
-    }
+    this.clock = clock.withZone(ZoneOffset.UTC);
   }
 
-  private static Algorithm algorithm(String secret) {
-    return Algorithm.HMAC256(secret.getBytes(StandardCharsets.UTF_8));
+  /** Creates tokens with random secrets only. */
+  JwtTokens(List<String> secrets, Duration life, InstantSource clock) {
+    this(secrets, Set.of(), _ -> null, life, clock);
+  }
+
+  /**
+   * Returns the key for the user's tokens; null if it would need a password that the user lacks.
+   */
+  private @Nullable Algorithm algorithm(String secret, @Nullable UUID userId) {
+    if (!guessable.contains(secret)) {
+      return Algorithm.HMAC256(secret);
+    }
+    User user = userId == null ? null : users.apply(userId);
+    return user == null || user.passwordHash().isEmpty()
+        ? null
+        : Algorithm.HMAC256(user.passwordHash() + secret);
+  }
+
+  private JWTVerifier verifier(Algorithm algorithm) {
+    JWTVerifier.BaseVerification verification =
+        (JWTVerifier.BaseVerification)
+            JWT.require(algorithm)
+                .withIssuer(ISSUER)
+                .withClaimPresence("exp")
+                .acceptExpiresAt(Integer.MAX_VALUE) // the caller knows of renewals, and decides
+                .withClaimPresence("iat")
+                .ignoreIssuedAt() // the issuing node's clock may be ahead
+                .withClaimPresence("jti");
+    return verification.build(clock);
   }
 
   @Override
   public String issue(Claims claims) {
+    Algorithm signer = algorithm(secrets.getFirst(), claims.userId());
+    if (signer == null) {
+      return ""; // the user has lost its password during the login, which ends all its tokens
+    }
     return JWT.create()
         .withPayload(claims.isRenewable() ? Map.of(RENEWABLE, true) : Map.of())
         .withIssuer(ISSUER)
@@ -106,12 +143,21 @@ public final class JwtTokens implements Tokens {
     return claims;
   }
 
+  @Override
+  public boolean dependsOnUsers() {
+    return !guessable.isEmpty();
+  }
+
   private @Nullable Claims verifySignature(String token) {
     DecodedJWT decoded = decoded(token);
     if (decoded != null) {
-      for (JWTVerifier verifier : verifiers) {
+      UUID userId = uuid(decoded.getClaim(USER_ID).asString());
+      for (String secret : secrets) {
+        Algorithm algorithm = algorithm(secret, userId);
         try {
-          return claims(verifier.verify(decoded));
+          if (algorithm != null) {
+            return claims(verifier(algorithm).verify(decoded));
+          }
         } catch (JWTVerificationException _) {
           // perhaps signed with another secret
         }

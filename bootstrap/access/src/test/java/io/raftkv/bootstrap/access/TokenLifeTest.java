@@ -49,7 +49,9 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
@@ -67,6 +69,7 @@ final class TokenLifeTest {
   private final AuthState authState = new AuthState(new Unwatched());
   private final JwtTokens tokens =
       new JwtTokens(List.of("a secret of no less than 32 bytes"), Duration.ofDays(36_500), clock);
+  private CompletableFuture<ReadBarrier.Reached> barrier = ReadBarrier.ALONE.reach();
   private final UserAuth access = access(tokens);
   private String token = tokens.issue(claims(Role.READ));
 
@@ -104,7 +107,7 @@ final class TokenLifeTest {
           throw new IllegalStateException("not used by these tests");
         },
         new TenantQuotas(new StateMachine(new Retention(1, 1), ChangeListener.NONE), _ -> 0),
-        new ReadGate(ReadBarrier.ALONE),
+        new ReadGate(() -> barrier),
         noWatches(),
         AuditLog.NONE,
         AuthObserver.NONE,
@@ -278,5 +281,38 @@ final class TokenLifeTest {
     millis.set(START);
     assertNull(authState.apply(new AccessChange.SetPassword(USER, "other", 3, START), true));
     assertFalse(admits.test(token));
+  }
+
+  private JwtTokens guessable(String secret) {
+    return new JwtTokens(
+        List.of(secret), Set.of(secret), authState::user, Duration.ofDays(1), clock);
+  }
+
+  @Test
+  void aGuessableSecretAloneSignsNoToken() {
+    token = guessable("public").issue(claims(Role.READ));
+    assertInstanceOf(AuthReply.Admitted.class, reply(access(guessable("public"))), "at any node");
+
+    token = new JwtTokens(List.of("public"), Duration.ofDays(1), clock).issue(claims(Role.READ));
+    assertRefused("the token is not valid, or has expired", reply(access(guessable("public"))));
+    assertNull(authState.apply(new AccessChange.SetPassword(USER, "", 3, START), true));
+    assertNull(guessable("public").verify(token), "a user without a password has no key");
+  }
+
+  @Test
+  void aNodeCatchesUpBeforeItRefusesATokenOfANewerPassword() {
+    User newer =
+        new User(USER, "admin", "newer", Role.ADMIN, Scope.ALL, false, false, 4, START, START);
+    token =
+        new JwtTokens(List.of("public"), Set.of("public"), _ -> newer, Duration.ofDays(1), clock)
+            .issue(new Tokens.Claims(TOKEN, USER, "admin", Role.ADMIN, 4, START, START + HOUR));
+    UserAuth lagging = access(guessable("public"));
+    assertInstanceOf(AuthReply.Rejected.class, reply(lagging));
+    barrier = new CompletableFuture<>();
+
+    AuthReply.Later waiting = assertInstanceOf(AuthReply.Later.class, reply(lagging));
+    assertNull(authState.apply(new AccessChange.SetPassword(USER, "newer", 3, START), true));
+    barrier.complete(ReadBarrier.ALONE.reach().join());
+    assertInstanceOf(AuthReply.Admitted.class, waiting.reply().join());
   }
 }

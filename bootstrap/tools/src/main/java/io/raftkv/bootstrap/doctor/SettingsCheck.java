@@ -8,8 +8,8 @@ import io.raftkv.bootstrap.config.PeerLinks;
 import io.raftkv.bootstrap.config.SecuritySettings;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.TlsSettings;
+import io.raftkv.bootstrap.config.TokenSecrets;
 import io.raftkv.bootstrap.config.TransitionSettings;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +17,6 @@ import java.util.stream.Collectors;
 
 /** The check for settings that are insecure or unwise, although the server starts with them. */
 final class SettingsCheck implements Check {
-  private static final int SECRET_BYTES = 32;
 
   private final Configuration settings;
   private final List<Finding> findings = new ArrayList<>();
@@ -89,13 +88,23 @@ final class SettingsCheck implements Check {
                 + " behind a proxy with TLS");
       }
     }
-    if (SecuritySettings.hasAuth(settings)
-        && settings.value(Settings.JWT_SECRET).stream()
-            .anyMatch(secret -> secret.getBytes(StandardCharsets.UTF_8).length < SECRET_BYTES)) {
+    tokens();
+  }
+
+  private void tokens() {
+    if (!TokenSecrets.guessable(settings).isEmpty()) {
       warn(
           Settings.JWT_SECRET.name(),
-          "it is so short that it can be guessed, which makes anyone an admin",
-          "use the output of openssl rand -base64 32, the same on all nodes");
+          "it can be guessed, so it signs only together with each user's password hash. Tokens of"
+              + " version 1.3.0 end with the upgrade, and whoever has a backup can make new ones",
+          "use the output of openssl rand -base64 32, the same on all nodes. Replace it before you"
+              + " upgrade a cluster, or old and new nodes refuse each other's tokens");
+    }
+    if (settings.value(Settings.RESET_ADMIN)) {
+      warn(
+          Settings.RESET_ADMIN.name(),
+          "each start of this node gives the user admin the password of auth.admin_password again",
+          "remove it once you can log in");
     }
   }
 

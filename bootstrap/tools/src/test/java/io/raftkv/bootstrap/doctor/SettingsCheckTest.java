@@ -15,7 +15,7 @@ final class SettingsCheckTest {
   private static final String LOCAL = "--server.http-addr=127.0.0.1:8080";
   private static final String LOCAL_GRPC = "--server.grpc-addr=127.0.0.1:9090";
   private static final String TOKEN = "--raft.cluster-token=q7VdK2sXb9RwE4nGy6TzHc1MfJ8uLa3P";
-  private static final String SECRET = "0123456789012345678901234567890123456789";
+  private static final String SECRET = "Zr8mS1xkTq3vWb6yNc0dLfHgPj5uAe2o";
 
   private static String check(String... flags) {
     List<String> all = new ArrayList<>(List.of(flags));
@@ -50,6 +50,28 @@ final class SettingsCheckTest {
     assertEquals("WARN tls.enabled", check("--auth", "--auth-jwt-secret", SECRET));
     assertEquals("OK settings", check("--auth", "--auth-jwt-secret", SECRET, "--tls"));
     assertEquals("WARN auth.jwt_secret", check(LOCAL, "--auth", "--auth-jwt-secret=tell-nobody"));
+  }
+
+  /** The first is in the Quick Start, and the second in the manual's page on testing. */
+  @Test
+  void publicSecretsOfTokensAreGuessableAtAnyLength() {
+    for (String secret :
+        List.of("your-secret-key", "0123456789abcdef".repeat(2), "0123456789abcdef".repeat(3))) {
+      assertEquals("WARN auth.jwt_secret", check(LOCAL, "--auth", "--auth-jwt-secret=" + secret));
+    }
+  }
+
+  @Test
+  void aResetOfTheAdminIsAWarning() {
+    assertEquals(
+        "WARN auth.reset_admin",
+        check(
+            LOCAL,
+            "--auth",
+            "--auth-jwt-secret",
+            SECRET,
+            "--auth.reset-admin",
+            "--auth.admin-password=tell-nobody"));
   }
 
   @Test
