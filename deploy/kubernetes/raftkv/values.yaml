@@ -118,7 +118,7 @@ serviceMonitor:
   interval: 15s
   labels: {}
   # The name of your secret with the key api_key: an API key with the role read. Prometheus needs it with
-  # observability.metrics_auth, and for the series of single shards while some user has a root.
+  # observability.metrics_auth, and while some user has a root.
   existingSecret: ""
 
 # The operator, which runs the clusters that RaftKVCluster resources describe. It leaves this release's nodes alone.

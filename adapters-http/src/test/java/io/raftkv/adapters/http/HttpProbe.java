@@ -12,6 +12,7 @@ import io.raftkv.adapters.http.socket.HttpListener;
 import io.raftkv.adapters.http.socket.ParseErrorHandler;
 import io.raftkv.application.admission.AdmissionControl;
 import io.raftkv.application.admission.ClusterTokens;
+import io.raftkv.application.admission.MetricsAuth;
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.Origin;
 import io.raftkv.application.api.auth.AccessControl;
@@ -51,7 +52,7 @@ public final class HttpProbe implements AutoCloseable {
             Duration.ofSeconds(10),
             "1",
             false,
-            false,
+            MetricsAuth.WITH_TENANTS,
             new ClusterTokens(List.of()),
             EdgeOptions.PLAIN,
             null,

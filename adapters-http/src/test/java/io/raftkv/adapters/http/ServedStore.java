@@ -7,6 +7,7 @@ import io.raftkv.adapters.http.routes.AllRoutes;
 import io.raftkv.application.admission.AdmissionControl;
 import io.raftkv.application.admission.ClusterLoad;
 import io.raftkv.application.admission.ClusterTokens;
+import io.raftkv.application.admission.MetricsAuth;
 import io.raftkv.application.admission.ServerTls;
 import io.raftkv.application.admission.SlowRequests;
 import io.raftkv.application.admission.UseCases;
@@ -114,7 +115,7 @@ public final class ServedStore implements AutoCloseable {
     public EdgeOptions edge = EdgeOptions.PLAIN;
     public RateLimiter limiter = RateLimiter.NONE;
     public boolean locked;
-    public boolean openMetrics;
+    public MetricsAuth metricsAuth = MetricsAuth.ALWAYS;
     public @Nullable ServerTls tls =
         OVER_TLS ? new ServerTls(() -> Certificates.SERVER, false, false) : null;
 
@@ -229,7 +230,7 @@ public final class ServedStore implements AutoCloseable {
         setup.writeTimeout,
         "1.2.3",
         true,
-        setup.locked && !setup.openMetrics,
+        setup.locked ? setup.metricsAuth : MetricsAuth.WITH_TENANTS,
         new ClusterTokens(setup.clusterToken == null ? List.of() : List.of(setup.clusterToken)),
         setup.edge,
         setup.tls,

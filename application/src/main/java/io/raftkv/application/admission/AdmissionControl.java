@@ -108,6 +108,15 @@ public final class AdmissionControl {
     return !access.shards().live().isEmpty();
   }
 
+  /** Returns whether everybody gets the metrics now, without a look at credentials. */
+  public boolean hasOpenMetrics(MetricsAuth auth) {
+    return switch (auth) {
+      case ALWAYS -> false;
+      case WITH_TENANTS -> !access.isEnabled() || !access.hasRoots();
+      case NEVER -> true;
+    };
+  }
+
   /**
    * Returns whether a caller of metrics that are open to everybody gets those of single shards. In
    * a store with tenants, that needs the right to read metrics. Credentials that cannot be checked

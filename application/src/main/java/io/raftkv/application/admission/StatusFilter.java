@@ -12,6 +12,7 @@ import io.raftkv.application.api.auth.AccessControl;
 import io.raftkv.application.api.kv.PageQuery;
 import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.health.AlarmCode;
 import io.raftkv.application.port.Scheduler;
 import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.key.Key;
@@ -26,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Filters the statistics of the store and the cluster for one caller. A tenant sees the figures of
  * its own keys and shards, and which nodes lead and serve. All other figures are 0 for it, because
- * they reveal what other users do. Other callers see all figures.
+ * they reveal what other users do. Other callers see all figures, but settings only if they may
+ * read all keys.
  */
 public final class StatusFilter {
   /** The longest wait for the revision. Operators need the other figures without a quorum, too. */
@@ -151,10 +153,11 @@ public final class StatusFilter {
 
   /** Returns the members; for a tenant, without their indexes and sizes. */
   public List<Cluster.Member> of(List<Cluster.Member> all) {
-    return callerShards.isTenant() ? all.stream().map(this::member).toList() : all;
+    return all.stream().map(this::member).toList();
   }
 
   private Cluster.Member member(Cluster.Member member) {
+    boolean hidesIndexes = callerShards.isTenant();
     return new Cluster.Member(
         member.id(),
         member.address(),
@@ -162,23 +165,26 @@ public final class StatusFilter {
         member.state(),
         member.httpAddress(),
         member.version(),
-        0,
-        0,
-        0,
+        hidesIndexes ? 0 : member.matchIndex(),
+        hidesIndexes ? 0 : member.appliedIndex(),
+        hidesIndexes ? 0 : member.lag(),
         member.unavailableReason(),
         of(member.condition()),
         member.addresses());
   }
 
-  /** Returns a node's condition; for a tenant, without sizes, also those in messages of alarms. */
+  /**
+   * Returns a node's condition. A caller who may not read all keys sees no values of settings. A
+   * tenant also sees no sizes, not even in messages of alarms.
+   */
   public @Nullable NodeCondition of(@Nullable NodeCondition all) {
-    if (all == null || !callerShards.isTenant()) {
+    if (all == null || callerShards.caller().rights().readable().isAll()) {
       return all;
     }
-    List<Alarm> alarms =
-        all.alarms().stream()
-            .map(one -> new Alarm(one.code(), one.code() + "; tell an admin", one.sinceMillis()))
-            .toList();
+    List<Alarm> alarms = all.alarms().stream().map(this::alarm).toList();
+    if (!callerShards.isTenant()) {
+      return all.withAlarms(alarms);
+    }
     return new NodeCondition(
         all.term(),
         all.uptimeMillis(),
@@ -193,5 +199,11 @@ public final class StatusFilter {
         all.leaderPreference(),
         0,
         all.commit());
+  }
+
+  private Alarm alarm(Alarm alarm) {
+    return callerShards.isTenant() || alarm.code().equals(AlarmCode.SETTINGS_DIFFER.code())
+        ? new Alarm(alarm.code(), alarm.code() + "; tell an admin", alarm.sinceMillis())
+        : alarm;
   }
 }

@@ -14,6 +14,7 @@ import io.raftkv.application.admission.AdmissionControl;
 import io.raftkv.application.admission.ClusterLoad;
 import io.raftkv.application.admission.ClusterTokens;
 import io.raftkv.application.admission.LocalOnly;
+import io.raftkv.application.admission.MetricsAuth;
 import io.raftkv.application.admission.ServerTls;
 import io.raftkv.application.admission.SlowRequests;
 import io.raftkv.application.admission.StandbyFeed;
@@ -213,7 +214,7 @@ interface EndpointModule {
             configuration.value(Settings.WRITE_TIMEOUT),
             NodeVersion.current(),
             configuration.value(Settings.METRICS_ENABLED),
-            configuration.value(Settings.METRICS_AUTH),
+            metricsAuth(configuration),
             new ClusterTokens(configuration.value(Settings.CLUSTER_TOKEN)),
             edge,
             serverTls(configuration, tls),
@@ -274,7 +275,8 @@ interface EndpointModule {
             connections.grpc(),
             Math.toIntExact(configuration.value(EtcdSettings.MAX_REQUEST_BYTES)),
             configuration.value(Settings.METRICS_ENABLED)
-                && !configuration.value(Settings.METRICS_AUTH),
+                ? metricsAuth(configuration)
+                : MetricsAuth.ALWAYS,
             new EtcdOptions.Behavior(
                 Math.toIntExact(configuration.value(EtcdSettings.MAX_TXN_OPS)),
                 Math.toIntExact(configuration.value(EtcdSettings.MAX_LEARNERS)),
@@ -378,5 +380,12 @@ interface EndpointModule {
     } catch (UnknownHostException e) {
       return "localhost"; // only this machine can reach a host whose name does not resolve
     }
+  }
+
+  private static MetricsAuth metricsAuth(Configuration configuration) {
+    if (!configuration.isSet(Settings.METRICS_AUTH)) {
+      return MetricsAuth.WITH_TENANTS;
+    }
+    return configuration.value(Settings.METRICS_AUTH) ? MetricsAuth.ALWAYS : MetricsAuth.NEVER;
   }
 }

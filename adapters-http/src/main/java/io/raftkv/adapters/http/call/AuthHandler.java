@@ -64,7 +64,8 @@ public final class AuthHandler {
   void pass(HttpCall call, Rule rule, Runnable next) {
     AdmissionControl used = admissionControlOf(call.route());
     Action action = rule.action();
-    if (action == null) {
+    if (action == null
+        || (rule == Rule.READ_METRICS && used.hasOpenMetrics(call.options().metricsAuth()))) {
       Problem excess =
           call.route().isForLogins() ? used.countLogin(call.origin()) : used.count(call.origin());
       if (excess != null) {

@@ -1,6 +1,7 @@
 package io.raftkv.adapters.http.options;
 
 import io.raftkv.application.admission.ClusterTokens;
+import io.raftkv.application.admission.MetricsAuth;
 import io.raftkv.application.admission.ServerTls;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param writeTimeout the longest time that a response may make no progress
  * @param version the product's version, for {@code GET /}
  * @param metricsEnabled whether {@code GET /metrics} exists
- * @param metricsAuth whether {@code GET /metrics} needs credentials, if the node checks any
+ * @param metricsAuth when {@code GET /metrics} needs credentials
  * @param clusterTokens the tokens of which a node must prove one to join the cluster, if there are
  *     any
  * @param edge the settings for proxies and browsers
@@ -35,7 +36,7 @@ public record HttpOptions(
     Duration writeTimeout,
     String version,
     boolean metricsEnabled,
-    boolean metricsAuth,
+    MetricsAuth metricsAuth,
     ClusterTokens clusterTokens,
     EdgeOptions edge,
     @Nullable ServerTls tls,

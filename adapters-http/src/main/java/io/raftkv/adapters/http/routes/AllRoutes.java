@@ -276,7 +276,7 @@ public final class AllRoutes {
           Route.at("/metrics")
               .on(
                   Methods.GET,
-                  options.metricsAuth() ? Rule.READ_METRICS : Rule.PUBLIC,
+                  Rule.READ_METRICS,
                   "get metrics in Prometheus text format",
                   nodes::metrics));
     }

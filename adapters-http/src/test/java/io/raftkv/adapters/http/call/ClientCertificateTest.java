@@ -9,6 +9,7 @@ import io.raftkv.adapters.http.options.HttpOptions;
 import io.raftkv.adapters.http.socket.HttpListener;
 import io.raftkv.adapters.http.socket.ParseErrorHandler;
 import io.raftkv.application.admission.ClusterTokens;
+import io.raftkv.application.admission.MetricsAuth;
 import io.raftkv.application.admission.ServerTls;
 import io.raftkv.application.syntax.CertificateName;
 import io.raftkv.application.syntax.RequestIds;
@@ -124,7 +125,7 @@ final class ClientCertificateTest {
                 Duration.ofSeconds(10),
                 "1",
                 false,
-                false,
+                MetricsAuth.WITH_TENANTS,
                 new ClusterTokens(List.of()),
                 EdgeOptions.PLAIN,
                 tls,

@@ -41,7 +41,7 @@ final class RoutesDocumentTest extends LockedTestCase {
     Action action = rule.action();
     return switch (rule) {
       case PUBLIC -> "everybody";
-      case READ_METRICS -> "everybody, or read with `observability.metrics_auth`";
+      case READ_METRICS -> "everybody, or read with tenants or `observability.metrics_auth`";
       case JOIN -> "admin, or a node with the cluster's token";
       default -> action == null ? "" : action.least().name().toLowerCase(Locale.ROOT);
     };

@@ -418,7 +418,7 @@ public final class Settings {
           "observability.metrics_auth",
           SettingType.BOOL,
           "false",
-          "require credentials for /metrics too, if auth.enabled is true");
+          "require credentials for /metrics too, if auth.enabled is true; if left out, they are required while some user has a root");
 
   public static final Setting<Boolean> UI_ENABLED =
       TABLE.own(

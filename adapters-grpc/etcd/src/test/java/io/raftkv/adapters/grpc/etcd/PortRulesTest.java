@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.adapters.grpc.etcd.fixture.ServedEtcd;
 import io.raftkv.adapters.grpc.etcd.options.EtcdOptions;
 import io.raftkv.adapters.grpc.etcd.options.EtcdOptions.Protocols;
+import io.raftkv.application.admission.MetricsAuth;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.SocketAddress;
@@ -50,7 +51,14 @@ final class PortRulesTest {
     endpoints.add(
         served.start(
             new EtcdOptions(
-                List.of(port), List.of(), 20, 1_000, true, ServedEtcd.BEHAVIOR, grpc, http)));
+                List.of(port),
+                List.of(),
+                20,
+                1_000,
+                MetricsAuth.WITH_TENANTS,
+                ServedEtcd.BEHAVIOR,
+                grpc,
+                http)));
     return socket.isEmpty() ? endpoints.getLast().address() : UnixDomainSocketAddress.of(socket);
   }
 

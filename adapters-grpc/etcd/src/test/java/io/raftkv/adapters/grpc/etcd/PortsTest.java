@@ -10,6 +10,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.raftkv.adapters.grpc.etcd.fixture.ServedEtcd;
 import io.raftkv.adapters.grpc.etcd.options.EtcdOptions;
+import io.raftkv.application.admission.MetricsAuth;
 import io.raftkv.protocol.etcd.KVGrpc;
 import io.raftkv.protocol.etcd.PutRequest;
 import java.io.IOException;
@@ -38,7 +39,7 @@ final class PortsTest {
               List.of(ANY),
               1,
               3 << 20,
-              true,
+              MetricsAuth.WITH_TENANTS,
               ServedEtcd.BEHAVIOR,
               ServedEtcd.GRPC,
               ServedEtcd.HTTP));
@@ -124,7 +125,7 @@ final class PortsTest {
                     "127.0.0.1", taken, "", null, true, EtcdOptions.Protocols.ALL)),
             1,
             1,
-            true,
+            MetricsAuth.WITH_TENANTS,
             ServedEtcd.BEHAVIOR,
             ServedEtcd.GRPC,
             ServedEtcd.HTTP);

@@ -5,6 +5,7 @@ import io.raftkv.adapters.http.call.AuthHandler;
 import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.console.ConsoleRoutes;
 import io.raftkv.application.admission.AdmissionControl;
+import io.raftkv.application.admission.MetricsAuth;
 import io.raftkv.application.admission.UseCases;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster;
@@ -222,7 +223,7 @@ public final class NodeRoutes {
 
   public void metrics(HttpCall call) {
     boolean showsShards =
-        call.options().metricsAuth() // then the caller has been authorized
+        call.options().metricsAuth() != MetricsAuth.NEVER // then tenants have been refused
             || admissionControl.showsShardMetrics(AuthHandler.credentials(call), call.origin());
     call.onWorker(
         () -> {

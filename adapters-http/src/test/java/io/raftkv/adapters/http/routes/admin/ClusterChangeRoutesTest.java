@@ -13,6 +13,7 @@ import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.adapters.http.options.EdgeOptions;
 import io.raftkv.adapters.http.options.HttpOptions;
 import io.raftkv.application.admission.ClusterTokens;
+import io.raftkv.application.admission.MetricsAuth;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
 import io.raftkv.application.api.admin.Cluster.JoinRequest;
@@ -401,7 +402,7 @@ final class ClusterChangeRoutesTest extends HttpTestCase {
             Duration.ofSeconds(1),
             "1",
             true,
-            false,
+            MetricsAuth.WITH_TENANTS,
             new ClusterTokens(List.of("s3cret")),
             EdgeOptions.PLAIN,
             null,

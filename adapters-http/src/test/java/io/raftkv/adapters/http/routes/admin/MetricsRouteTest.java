@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.raftkv.adapters.http.LockedTestCase;
 import io.raftkv.adapters.http.ServedStore;
+import io.raftkv.application.admission.MetricsAuth;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.Scope;
 import java.io.IOException;
@@ -42,7 +43,7 @@ final class MetricsRouteTest extends LockedTestCase {
   void openMetricsLackSingleShardsOnceThereAreTenants() throws IOException {
     http.close();
     server.close();
-    server = ServedStore.locked(setup -> setup.openMetrics = true);
+    server = ServedStore.locked(setup -> setup.metricsAuth = MetricsAuth.NEVER);
     http = server.connect();
     server.metrics = ALL;
     server.addShard("a/");
@@ -55,6 +56,21 @@ final class MetricsRouteTest extends LockedTestCase {
     assertEquals(SUMS, get("/metrics", tenant).text());
     assertEquals(SUMS, get("/metrics", "X-API-Key: " + keyOfTenant(tenant)).text());
     assertEquals(SUMS, get("/metrics", "X-API-Key: unknown").text());
+    assertEquals(ALL, get("/metrics", login("prometheus")).text());
+  }
+
+  @Test
+  void byDefaultTheMetricsNeedCredentialsOnceThereAreTenants() throws IOException {
+    http.close();
+    server.close();
+    server = ServedStore.locked(setup -> setup.metricsAuth = MetricsAuth.WITH_TENANTS);
+    http = server.connect();
+    server.metrics = ALL;
+    user("prometheus", Role.READ, Scope.ALL);
+    assertEquals(ALL, get("/metrics").text());
+    String tenant = addTenant();
+    assertEquals(401, get("/metrics").status());
+    assertEquals(403, get("/metrics", tenant).status());
     assertEquals(ALL, get("/metrics", login("prometheus")).text());
   }
 }

@@ -154,7 +154,7 @@ public final class JsonServer {
       case "/version" -> hasApi() ? new Page(200, JSON, VERSION) : null;
       case HEALTH -> health(query);
       case "/metrics" ->
-          options.hasMetrics()
+          useCases.admissionControl().hasOpenMetrics(options.metricsAuth())
               ? new Page(200, TEXT, EtcdMetrics.of(useCases) + metrics.get())
               : null;
       default -> null;

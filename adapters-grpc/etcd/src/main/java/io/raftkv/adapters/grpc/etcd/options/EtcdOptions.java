@@ -1,6 +1,7 @@
 package io.raftkv.adapters.grpc.etcd.options;
 
 import io.raftkv.application.admission.AdmissionControl;
+import io.raftkv.application.admission.MetricsAuth;
 import io.raftkv.application.admission.ServerTls;
 import io.raftkv.application.admission.UseCases;
 import java.time.Duration;
@@ -15,14 +16,15 @@ import org.jspecify.annotations.Nullable;
  * @param maxConnections the most open connections of all client ports; further ones are closed at
  *     once
  * @param maxRequestBytes the longest request that writes
- * @param hasMetrics whether {@code GET /metrics} exists, for everybody
+ * @param metricsAuth when the metrics need credentials. {@code GET /metrics} takes none, so it does
+ *     not exist then
  */
 public record EtcdOptions(
     List<Port> clientPorts,
     List<Port> monitoringPorts,
     int maxConnections,
     int maxRequestBytes,
-    boolean hasMetrics,
+    MetricsAuth metricsAuth,
     Behavior behavior,
     Grpc grpc,
     Http http) {
