@@ -1,12 +1,12 @@
 // The page for users, named roles and API keys.
 
-import { json } from './api.js';
+import { isLeft, json } from './api.js';
 import { attempt, confirm, copier, show, tell } from './dialogs.js';
-import { button, el, keyText, refill } from './dom.js';
+import { button, el, refill, scopeText } from './dom.js';
 import { moment } from './format.js';
-import { fromField, toField } from './names.js';
+import { fromRightsField, toField } from './names.js';
 import { roleChoice, rolesTable } from './roles.js';
-import { current, may } from './session.js';
+import { current, may, readRights } from './session.js';
 import { Table } from './table.js';
 
 const ROLES = [
@@ -30,8 +30,8 @@ export function accessPage(main, _, signal) {
     return 'Access';
   }
   let namedRoles = [];
-  const users = new Table('Users', 'Add a user', () => askNewUser(namedRoles, load),
-    ['Name', 'Role', 'Keys it reaches', 'Changed'], (user) => userRow(user, namedRoles, load));
+  const users = new Table('Users', 'Add a user', () => askNewUser(namedRoles, refresh),
+    ['Name', 'Role', 'Keys it reaches', 'Changed'], (user) => userRow(user, namedRoles, refresh));
   const rolesOfUsers = rolesTable();
   const keys = new Table('API keys', 'Make an API key', askNewKey, ['Name', 'Role', 'Keys it reaches', 'Last used', 'Ends'], keyRow);
   let names = new Map();
@@ -41,52 +41,68 @@ export function accessPage(main, _, signal) {
       const all = await json('GET', 'auth/users', { signal });
       names = new Map(all.map((user) => [user.id, user.username]));
       namedRoles = await json('GET', 'auth/roles', { signal });
-      users.show(all, load);
+      users.show(all, refresh);
       const usersOf = (name) => all.filter((user) => user.named_roles?.includes(name)).map((user) => user.username);
-      rolesOfUsers.show(namedRoles.map((role) => ({ ...role, users: usersOf(role.name) })), load);
+      rolesOfUsers.show(namedRoles.map((role) => ({ ...role, users: usersOf(role.name) })), refresh);
     }
-    keys.show((await json('GET', 'auth/api-keys', { signal })).map((key) => ({ ...key, owner: names.get(key.user_id) })), load);
+    keys.show((await json('GET', 'auth/api-keys', { signal })).map((key) => ({ ...key, owner: names.get(key.user_id) })), refresh);
   }
 
-  main.append(...(may('admin') ? [users, rolesOfUsers, keys] : [keys]).map((table) => table.node(load)));
+  /** Shows the result of a change. The change is done even if that fails, as when it has ended the user's own session. */
+  function refresh() {
+    readRights().then(load).catch((fault) => {
+      if (fault.status !== 401 && !isLeft(fault)) {
+        tell(`The tables may be out of date. ${fault.message}`, { fault: true });
+      }
+    });
+  }
+
+  main.append(...(may('admin') ? [users, rolesOfUsers, keys] : [keys]).map((table) => table.node(refresh)));
   attempt(load);
   return 'Access';
 }
 
-function userRow(user, namedRoles, load) {
+function userRow(user, namedRoles, refresh) {
   const path = `auth/users/${user.id}`;
   return el('tr', { class: user.disabled && 'off' },
     el('th', { scope: 'row' }, user.username, user.disabled && el('span', { class: 'badge warned' }, 'disabled')),
     el('td', { class: 'roles' }, roles(user)), el('td', { class: 'long' }, reach(user)), el('td', {}, moment(user.updated_at)),
     el('td', { class: 'actions' },
-      button('Change…', () => askUser(user, namedRoles, load), { look: 'small', 'aria-label': `Change ${user.username}` }),
+      button('Change…', () => attempt(() => askUser(path, namedRoles, refresh)), { look: 'small', 'aria-label': `Change ${user.username}` }),
       button('Password…', () => askPassword(user), { look: 'small' }),
       button(user.disabled ? 'Enable' : 'Disable', () => attempt(async () => {
         await json('POST', `${path}/${user.disabled ? 'enable' : 'disable'}`);
-        await load();
+        tell(`${user.username} is ${user.disabled ? 'enabled' : 'disabled'}.`);
+        refresh();
       }), { look: 'small' }),
       button('Delete…', () => confirm({
         title: `Delete ${user.username}?`,
         text: 'Its API keys end with it, at once and on every node.',
         yes: 'Delete',
         danger: true,
-        act: () => json('DELETE', path).then(load),
+        act: () => json('DELETE', path).then(refresh),
       }), { look: 'small' })));
 }
 
-function keyRow(key, load) {
+function keyRow(key, refresh) {
+  const id = key.id.slice(0, 8); // names need not differ
   return el('tr', { class: key.disabled && 'off' },
-    el('th', { scope: 'row' }, key.name || '(no name)', key.owner && el('small', {}, `of ${key.owner}`),
+    el('th', { scope: 'row' }, key.name || '(no name)', el('small', {}, key.owner ? `${id}, of ${key.owner}` : id),
       key.disabled && el('span', { class: 'badge warned' }, 'no longer good')),
     el('td', {}, key.role), el('td', { class: 'long' }, key.scopes.length === 0 ? 'those of its owner' : reach(key)), el('td', { class: 'whole' }, moment(key.last_used)),
     el('td', { class: 'whole' }, moment(key.expires_at)),
     el('td', { class: 'actions' },
       button('Revoke…', () => confirm({
         title: `Revoke ${key.name || 'this API key'}?`,
-        text: 'Programs that use it are refused from now on, on every node.',
+        text: ['This is the key ', el('code', {}, id), ', made ', moment(key.created_at),
+          '. Programs that use it are refused from now on, on every node.'],
         yes: 'Revoke',
         danger: true,
-        act: () => json('DELETE', `auth/api-keys/${key.id}`).then(load),
+        async act() {
+          await json('DELETE', `auth/api-keys/${key.id}`);
+          tell(`The API key ${id} is revoked.`);
+          refresh();
+        },
       }), { look: 'small' })));
 }
 
@@ -108,72 +124,101 @@ function reach({ role, scopes, root, named_roles: names = [] }) {
 
 function ownReach(role, scopes, root) {
   if (root !== undefined) {
-    return ['a store of its own below ', el('code', { class: 'scope' }, keyText(root))];
+    return ['a store of its own below ', scopeText(root)];
   }
   if (role === 'admin' || scopes.length === 0) {
     return 'all';
   }
-  return scopes.map((scope) => el('code', { class: 'scope' }, keyText(scope)));
+  return scopes.map(scopeText);
 }
 
-/** Returns the form fields for a role and scopes. A user with a root has no other scopes. */
-function rights({ role, scopes, root }, choices) {
+/** Returns the form fields for a role and scopes. */
+function rights({ role, scopes }, choices) {
   return [
     { name: 'role', label: 'Role', type: 'select', choices, value: role },
-    root === undefined && {
-      name: 'scopes', label: 'Only keys that begin with', type: 'lines', value: scopes.map(toField).join('\n'),
+    {
+      name: 'scopes', label: 'Only keys that begin with', type: 'lines', value: scopesText(scopes),
       hint: 'One beginning to a line, such as team-a/. Leave it empty for all keys.',
     },
-  ].filter(Boolean);
+  ];
+}
+
+/** Returns the form fields for what a user may do. The server lists a root among the scopes, too. */
+function userRights({ role, scopes, root }) {
+  return [
+    ...rights({ role, scopes: root === undefined ? scopes : [] }, [...ROLES, NO_ROLE]),
+    {
+      name: 'root', label: 'Or a store of its own below', value: toField(root ?? ''), autocapitalize: 'off',
+      hint: 'A root such as tenants/acme/, which the user does not see.',
+    },
+  ];
+}
+
+function scopesText(scopes) {
+  return scopes.map(toField).join('\n');
 }
 
 function scopesOf(text) {
-  return text.split(/\r?\n/).filter((scope) => scope !== '').map(fromField);
+  return text.split(/\r?\n/).filter((scope) => scope !== '').map(fromRightsField);
 }
 
-function askNewUser(namedRoles, load) {
+/** Returns the keys that the form gives a user. The server refuses scopes together with a root. */
+function keysOf({ scopes, root }) {
+  return { ...(root === '' || scopes !== '') && { scopes: scopesOf(scopes) }, ...root !== '' && { root: fromRightsField(root) } };
+}
+
+/** Changes the user by one request, unless somebody has changed it since it was read. */
+function update(user, body) {
+  return json('PATCH', `auth/users/${user.id}`, { headers: { 'If-Match': user.etag }, body });
+}
+
+function askNewUser(namedRoles, refresh) {
   const choice = roleChoice(namedRoles, []);
   confirm({
     title: 'Add a user',
     fields: [
       { name: 'username', label: 'Username', required: true, autocapitalize: 'off' },
       { name: 'password', label: 'Password', type: 'password', autocomplete: 'new-password', required: true, hint: 'At least 8 characters.' },
-      ...rights({ role: 'read', scopes: [] }, [...ROLES, NO_ROLE]),
+      ...userRights({ role: 'read', scopes: [] }),
       choice.node,
     ],
     yes: 'Add',
-    async act({ username, password, role, scopes }) {
-      const { id } = await json('POST', 'auth/users', { body: { username, password, role, scopes: scopesOf(scopes) } });
-      await attempt(() => choice.save(id)); // the user exists now, so the form cannot be sent again
-      await load();
+    async act({ username, password, role, ...keys }) {
+      const user = await json('POST', 'auth/users', { body: { username, password, role, ...keysOf(keys) } });
+      if (choice.chosen().length > 0) { // the user exists now, so the form cannot be sent again
+        await update(user, { named_roles: choice.chosen() })
+          .catch((fault) => tell(`${username} was added, but may lack its named roles. ${fault.message}`, { fault: true }));
+      }
+      refresh();
     },
   });
 }
 
-function askUser(user, namedRoles, load) {
-  const choice = roleChoice(namedRoles, user.named_roles ?? []);
-  confirm({
+/** Reads the user anew, since the table may be old, and asks for its rights. */
+async function askUser(path, namedRoles, refresh) {
+  const user = await json('GET', path);
+  const choice = roleChoice(namedRoles, user.named_roles);
+  const fields = userRights(user);
+  const isEdited = (values, name) => values[name] !== fields.find((field) => field.name === name).value;
+  await confirm({
     title: `What ${user.username} may do`,
-    fields: [...rights(user, [...ROLES, NO_ROLE]), choice.node],
+    fields: [...fields, choice.node,
+      { name: 'disabled', label: 'Access', type: 'select', choices: [['false', 'enabled'], ['true', 'disabled']], value: String(user.disabled) }],
     yes: 'Save',
-    async act({ role, scopes }) {
-      const path = `auth/users/${user.id}`;
-      await choice.save(user.id);
-      // A lower role comes before the scopes and a higher one after them, so that no right holds in between.
-      const rank = (name) => ROLES.findIndex(([each]) => each === name);
-      if (rank(role) < rank(user.role)) {
-        await json('PUT', `${path}/role`, { body: { role } });
+    async act(values) {
+      const { role, disabled } = values;
+      const hasOtherKeys = role !== 'none' && (user.role === 'none' || isEdited(values, 'scopes') || isEdited(values, 'root'));
+      try {
+        await update(user, { role, ...hasOtherKeys && keysOf(values), named_roles: choice.chosen(), disabled: disabled === 'true' });
+      } catch (fault) {
+        throw fault.code === 'user_changed'
+          ? new Error(`Somebody has changed ${user.username} meanwhile, so nothing was saved. Cancel, and look at the user again.`)
+          : fault;
       }
-      if (role !== 'none' && scopes !== undefined
-        && (user.role === 'none' || scopes !== user.scopes.map(toField).join('\n'))) {
-        await json('PUT', `${path}/scopes`, { body: { scopes: scopesOf(scopes) } });
-      }
-      if (rank(role) > rank(user.role)) {
-        await json('PUT', `${path}/role`, { body: { role } });
-      }
-      await load();
+      tell(`The rights of ${user.username} are saved.`);
     },
   });
+  refresh();
 }
 
 function askPassword(user) {
@@ -189,7 +234,7 @@ function askPassword(user) {
   });
 }
 
-async function askNewKey(load) {
+async function askNewKey(refresh) {
   let made = null;
   await confirm({
     title: 'Make an API key',
@@ -206,6 +251,6 @@ async function askNewKey(load) {
   if (made !== null) {
     show('Your API key', el('p', {}, 'This is the only time that it is shown. Keep it where secrets are kept.'),
       el('p', { class: 'secret' }, el('code', {}, made.key)), copier('Copy', () => made.key));
-    attempt(load);
+    refresh();
   }
 }

@@ -2,7 +2,7 @@
 
 import { json } from './api.js';
 import { field, tell } from './dialogs.js';
-import { el, keyText, refill } from './dom.js';
+import { el, refill, scopeText } from './dom.js';
 import { moment } from './format.js';
 import { current, isByToken, signIn } from './session.js';
 
@@ -25,12 +25,11 @@ export function accountPage(main) {
 }
 
 function permissionLine({ access, key, prefix, from, to }) {
-  const code = (text) => el('code', { class: 'scope' }, keyText(text));
   let keys;
   if (from === undefined) {
-    keys = prefix === '' ? 'all' : [prefix !== undefined && 'beginning with ', code(prefix ?? key)];
+    keys = prefix === '' ? 'all' : [prefix !== undefined && 'beginning with ', scopeText(prefix ?? key)];
   } else {
-    keys = to === `${from}\0` ? code(from) : [from && ['from ', code(from), ' '], to && ['before ', code(to)]].filter(Boolean).flat();
+    keys = to === `${from}\0` ? scopeText(from) : [from && ['from ', scopeText(from), ' '], to && ['before ', scopeText(to)]].filter(Boolean).flat();
   }
   return el('div', {}, access === 'readwrite' ? 'read and write: ' : `${access}: `, keys);
 }

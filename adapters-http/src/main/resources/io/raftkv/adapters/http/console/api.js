@@ -100,7 +100,7 @@ export async function ask(method, path, { key = '', query = {}, headers = {}, bo
   const told = await response.json().catch(() => ({}));
   const why = new Refused(response.status, told.code ?? '', sentence(told.error ?? response.statusText), told);
   if (response.status === 401 && shown && path !== 'auth/login' && refused()) {
-    why.message = 'Your session had ended, so this was not done. Try again.';
+    why.message = method === 'GET' ? 'Your session has ended.' : 'Your session had ended, so this was not done. Try again.';
   }
   throw why;
 }

@@ -102,6 +102,13 @@ export function keyText(key) {
   return el('bdi', { class: 'key-text' }, parts);
 }
 
+/** Creates an element that shows the keys of a right. A space at either end appears as its code. */
+export function scopeText(key) {
+  const parts = key.split(/(^ | $)/).filter((part) => part !== '');
+  return el('code', { class: 'scope' },
+    parts.map((part) => (part === ' ' ? el('span', { class: 'unseen' }, codeOf(part)) : keyText(part))));
+}
+
 function codeOf(character) {
   const code = character.codePointAt(0).toString(16).toUpperCase().padStart(2, '0');
   return RAW_BYTE.test(character) ? `\\x${code.slice(2)}` : code;

@@ -3,8 +3,9 @@
 import { accessPage } from './access.js';
 import { accountPage } from './account.js';
 import { isLeft, whenever } from './api.js';
-import { news, tell } from './dialogs.js';
+import { confirm, news, tell } from './dialogs.js';
 import { button, el, icon, linkTo, refill } from './dom.js';
+import { many } from './format.js';
 import { importPage } from './import.js';
 import { keyPage } from './key.js';
 import { keysPage } from './keys.js';
@@ -13,8 +14,9 @@ import { locksPage } from './locks.js';
 import { fromQuery } from './names.js';
 import { newKeyPage } from './new-key.js';
 import { overviewPage } from './overview.js';
+import { deletePlan, plansOfUser } from './plans.js';
 import { wait } from './poll.js';
-import { current, forget, resume, signOut } from './session.js';
+import { current, forget, resume, ROLE_CHANGED, signOut } from './session.js';
 import { signInAgain, signInPage } from './sign-in.js';
 import { topPage } from './top.js';
 import { undoPage } from './undo.js';
@@ -160,11 +162,25 @@ function askWho() {
   document.querySelector('input').focus();
 }
 
+/** Deletes the user's unfinished reverts, which have old values, if the user agrees. Returns whether none is left. */
+async function discardReverts() {
+  const plans = await plansOfUser().catch(() => []); // a browser without a database has none
+  return plans.length === 0 || confirm({
+    title: `Discard ${many(plans.length, 'unfinished revert')}?`,
+    text: 'Signing out deletes their old values from this browser, and the store may no longer have them. '
+      + 'To finish a revert first, open Changes.',
+    yes: 'Discard and sign out',
+    danger: true,
+    act: () => Promise.all(plans.map(deletePlan)),
+  });
+}
+
 async function leaveForGood() {
-  if (!await mayLeave()) {
+  if (!await mayLeave() || !await discardReverts()) {
     return;
   }
   leave.abort();
+  refill(news); // the messages name keys, and offer to undo the user's changes
   try {
     await signOut();
   } catch (fault) {
@@ -204,6 +220,11 @@ whenever({
 });
 
 addEventListener('hashchange', move);
+
+addEventListener(ROLE_CHANGED, () => {
+  greet();
+  turn();
+});
 
 addEventListener('keydown', (event) => {
   const typing = event.target.closest('input, textarea, select, dialog');

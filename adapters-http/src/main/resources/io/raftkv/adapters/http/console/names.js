@@ -56,6 +56,18 @@ export function fromField(text) {
 }
 
 /**
+ * Works as fromField, for the keys that a right is about. Throws if the text begins or ends with
+ * white space, which nobody sees in a field.
+ * @param {string} text
+ */
+export function fromRightsField(text) {
+  if (text !== text.trim()) {
+    throw new Error(`"${text}" begins or ends with a space. Remove it, or use kvcli if the keys really have it.`);
+  }
+  return fromField(text);
+}
+
+/**
  * Returns the query for the address of a page. URLSearchParams would lose the raw bytes.
  * @param {Record<string, unknown>} parameters
  */

@@ -23,8 +23,17 @@ export async function savePlan(owner, prefix, when, pages, change) {
 
 /** Returns the plans that still have pages. */
 export async function savedPlans(owner) {
-  const keys = await transact('readonly', (store) => store.getAllKeys(below(owner)));
-  return [...new Map(keys.map(([, prefix, when, began]) => [began, { owner, prefix, when, began }])).values()];
+  return plansOf(await transact('readonly', (store) => store.getAllKeys(below(owner))));
+}
+
+/** Returns the user's plans in all stores that this address has served. Needs no server. */
+export async function plansOfUser() {
+  const keys = await transact('readonly', (store) => store.getAllKeys());
+  return plansOf(keys).filter(({ owner }) => owner.endsWith(` ${current().user.id}`));
+}
+
+function plansOf(keys) {
+  return [...new Map(keys.map(([owner, prefix, when, began]) => [began, { owner, prefix, when, began }])).values()];
 }
 
 /** Returns the label of the plan's change, which an older plan lacks, and the number of keys that are left. */

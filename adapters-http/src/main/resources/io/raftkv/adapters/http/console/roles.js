@@ -2,9 +2,9 @@
 
 import { isReachable, json } from './api.js';
 import { confirm } from './dialogs.js';
-import { button, el, keyText } from './dom.js';
+import { button, el, scopeText } from './dom.js';
 import { count, many } from './format.js';
-import { fromField, toField } from './names.js';
+import { fromRightsField, toField } from './names.js';
 import { isBefore } from './session.js';
 import { Table } from './table.js';
 
@@ -41,13 +41,12 @@ function roleRow(role, load) {
 }
 
 function permissionText(permission) {
-  const code = (text) => el('code', { class: 'scope' }, keyText(text));
   const { access, key, prefix, from, to } = permission;
   const kind = kindOf(permission);
   const first = key ?? prefix ?? from;
   return el('div', { class: 'line' }, el('span', { class: 'badge' }, ACCESS[access]), ' ',
-    first === '' ? 'all keys ' : [`${KINDS[kind]} `, code(first)],
-    kind === 'range' && (to === '' ? 'on' : ['to before ', code(to)]));
+    first === '' ? 'all keys ' : [`${KINDS[kind]} `, scopeText(first)],
+    kind === 'range' && (to === '' ? 'on' : ['to before ', scopeText(to)]));
 }
 
 function kindOf({ key, prefix }) {
@@ -194,7 +193,7 @@ class PermissionRow {
   }
 
   #range() {
-    const [kind, from, to] = [this.#kind.value, fromField(this.#first.value), fromField(this.#last.value)];
+    const [kind, from, to] = [this.#kind.value, fromRightsField(this.#first.value), fromRightsField(this.#last.value)];
     if (kind !== 'range') {
       return kind === 'all' ? { prefix: '' } : { [kind]: from };
     }
@@ -208,25 +207,15 @@ class PermissionRow {
 }
 
 /**
- * Returns the field in which an admin chooses a user's named roles, as {node, save}. save(id) gives
- * and takes the roles that differ. The node is false if there is nothing to choose.
+ * Returns the field in which an admin chooses a user's named roles, as {node, chosen}. chosen()
+ * returns their names. The node is false if there is nothing to choose.
  */
 export function roleChoice(roles, given) {
-  const saved = new Set(given);
   const boxes = [...new Set([...roles.map(({ name }) => name), ...given])]
-    .map((name) => el('input', { type: 'checkbox', value: name, checked: saved.has(name) }));
+    .map((name) => el('input', { type: 'checkbox', value: name, checked: given.includes(name) }));
   return {
     node: boxes.length > 0 && el('fieldset', { class: 'boxes' }, el('legend', {}, 'Named roles'),
       boxes.map((box) => el('label', { class: 'box' }, box, box.value))),
-    async save(id) {
-      for (const { value: role } of boxes.filter((box) => box.checked && !saved.has(box.value))) {
-        await json('POST', `auth/users/${id}/grant`, { body: { role } });
-        saved.add(role);
-      }
-      for (const { value: role } of boxes.filter((box) => !box.checked && saved.has(box.value))) {
-        await json('POST', `auth/users/${id}/revoke`, { body: { role } });
-        saved.delete(role);
-      }
-    },
+    chosen: () => boxes.filter((box) => box.checked).map((box) => box.value),
   };
 }

@@ -96,6 +96,18 @@ export async function resume() {
   return true;
 }
 
+/** The window's event that says that the user's own role has changed. */
+export const ROLE_CHANGED = 'raftkv.role-changed';
+
+/** Reads the user's own rights again, after a change that may concern them. */
+export async function readRights() {
+  const before = who?.role;
+  known(await json('GET', 'auth/me'));
+  if (who.role !== before) {
+    dispatchEvent(new Event(ROLE_CHANGED));
+  }
+}
+
 function known(user) {
   // During an update, an older node may not send the credential, or its permissions.
   const { role, scopes, root, permissions } = user.credential ?? user;
@@ -149,7 +161,7 @@ async function renew() {
   }
 }
 
-/** Revokes the token on every node. Forgets it here, even if that fails. */
+/** Ends the session with all its tokens on every node. Forgets it here, even if that fails. */
 export async function signOut() {
   try {
     if (isByToken()) {

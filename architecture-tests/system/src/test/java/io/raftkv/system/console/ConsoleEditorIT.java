@@ -134,6 +134,33 @@ final class ConsoleEditorIT {
   }
 
   @Test
+  void signingOutDeletesTheOldValuesOfAnUnfinishedRevert() throws IOException {
+    user.put("left/a", "old");
+    String time = Instant.now().toString();
+    user.put("left/a", "new");
+    user.openPage("undo?prefix=left/");
+    browser.press("Go back to an earlier time…");
+    browser.fill("Since", time);
+    browser.press("Compare");
+    browser.awaitText("1 to reset");
+    browser.holdPosts("/revert");
+    browser.press("Revert…");
+    browser.press("Write the old values");
+    browser.awaitText("POST is held");
+    browser.reload();
+    browser.awaitText("is unfinished");
+
+    browser.press("Sign out");
+    browser.awaitText("Discard 1 unfinished revert?");
+    browser.press("Discard and sign out");
+    browser.awaitText("Sign in to RaftKV");
+    user.signIn("admin", ConsoleUser.PASSWORD);
+    browser.press("Sign out"); // which would ask again if the plan were still there
+    browser.awaitText("Sign in to RaftKV");
+    user.signIn("admin", ConsoleUser.PASSWORD);
+  }
+
+  @Test
   void aDeletedKeyHasAHistoryAndItsFolderIsReverted() throws IOException {
     user.put("undo/a", "old");
     user.put("undo/b", "old");

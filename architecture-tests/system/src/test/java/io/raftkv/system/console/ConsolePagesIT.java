@@ -189,6 +189,81 @@ final class ConsolePagesIT {
   }
 
   @Test
+  void aUserIsChangedWholeAndOnlyAsItWasShown() throws IOException {
+    String bob = "/auth/users/" + addUser("bob", "'role':'read','scopes':['a/']");
+    call("POST", "/auth/roles", "{'name':'extra'}");
+    signIn("admin");
+    user.openPage("access");
+    browser.awaitText("extra");
+    call("PUT", bob + "/role", "{'role':'write'}");
+    String before = call("GET", bob, "");
+
+    browser.press("Change bob");
+    browser.tick("extra");
+    browser.choose("Role", "admin");
+    browser.press("Save");
+    browser.awaitText("An admin reaches all keys");
+    browser.choose("Role", "read");
+    browser.fill("Only keys that begin with", "a/\nb/ ");
+    browser.press("Save");
+    browser.awaitText("begins or ends with a space");
+    assertReadable();
+    assertEquals(before, call("GET", bob, ""));
+
+    call("PUT", bob + "/scopes", "{'scopes':['c/ ']}");
+    browser.fill("Only keys that begin with", "a/\nb/");
+    browser.press("Save");
+    browser.awaitText("Somebody has changed bob meanwhile");
+    browser.press("Cancel");
+    browser.awaitText("c/20");
+
+    browser.press("Change bob");
+    browser.fill("Only keys that begin with", "");
+    browser.fill("Or a store of its own below", "bob/");
+    browser.choose("Access", "disabled");
+    browser.press("Save");
+    browser.awaitText("The rights of bob are saved.");
+    String after = call("GET", bob, "");
+    for (String field :
+        List.of("'role':'write'", "'root':'bob/'", "'disabled':true", "'named_roles':[]")) {
+      assertTrue(after.contains(json(field)), after);
+    }
+    call("DELETE", "/auth/roles/extra", "");
+    call("DELETE", bob, "");
+  }
+
+  @Test
+  void aChangeThatEndsOnesOwnRightsIsReportedAsDone() throws IOException {
+    String eve = "/auth/users/" + addUser("eve", "'role':'admin'");
+    signIn("eve");
+    user.openPage("access");
+    browser.press("Change eve");
+    browser.choose("Role", "write");
+    browser.press("Save");
+    browser.awaitText("The rights of eve are saved.");
+    browser.awaitNoText("Add a user");
+
+    browser.press("Make an API key");
+    browser.fill("Name", "own");
+    browser.press("Make");
+    browser.awaitText("rftkv_");
+    String key = browser.text().replaceFirst("(?s).*(rftkv_[\\w-]+).*", "$1");
+    browser.press("Done");
+    browser.press("Sign out");
+    browser.press("Use an API key instead");
+    browser.fill("API key", key);
+    browser.press("Sign in");
+    String id = call("GET", "/auth/api-keys", "").replaceFirst("(?s).*\"id\":\"(\\w{8}).*", "$1");
+    browser.awaitText(id);
+    browser.press("Revoke…");
+    browser.press("Revoke");
+    browser.awaitText("Your session has ended");
+    browser.awaitText("The API key " + id + " is revoked.");
+    assertFalse(browser.text().contains("not done"), browser.text());
+    call("DELETE", eve, "");
+  }
+
+  @Test
   void theConsoleAndKvcliReadEachOthersFiles() throws IOException, InterruptedException {
     byte[] binary = new byte[VALUE_BYTES_MAX];
     Arrays.fill(binary, (byte) 0xff);
