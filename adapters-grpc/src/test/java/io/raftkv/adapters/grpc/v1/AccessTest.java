@@ -125,9 +125,10 @@ final class AccessTest {
         codes(() -> stub(own).listUsers(ListUsersRequest.getDefaultInstance())));
     String fresh = stub(own).refreshToken(RefreshTokenRequest.getDefaultInstance()).getToken();
     assertNotEquals(session.getToken(), fresh);
+    assertEquals("OK", put(by(fresh), "team-a/x"));
     stub(own).logout(LogoutRequest.getDefaultInstance());
     assertEquals("UNAUTHENTICATED unauthenticated", put(own, "team-a/x"));
-    assertEquals("OK", put(by(fresh), "team-a/x"));
+    assertEquals("UNAUTHENTICATED unauthenticated", put(by(fresh), "team-a/x"));
   }
 
   /** The hash would help a caller to guess values outside of the scope. */

@@ -62,7 +62,7 @@ export function fromField(text) {
  */
 export function fromRightsField(text) {
   if (text !== text.trim()) {
-    throw new Error(`"${text}" begins or ends with a space. Remove it, or use kvcli if the keys really have it.`);
+    throw new Error(`"${text}" begins or ends with a space. Remove it. If the keys really have it, use kvcli.`);
   }
   return fromField(text);
 }
