@@ -1,5 +1,7 @@
 package io.raftkv.client.spring;
 
+import static org.springframework.util.StringUtils.hasLength;
+
 import io.raftkv.client.RaftKvClient;
 import io.raftkv.client.RaftKvClientBuilder;
 import io.raftkv.client.TlsOptions;
@@ -7,8 +9,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -18,7 +22,8 @@ import org.springframework.core.io.Resource;
 import org.springframework.util.ResourceUtils;
 
 /**
- * The settings of the client. An empty text counts as not set.
+ * The settings of the client. An empty text counts as not set, but no variable of kvcli and no
+ * client certificate replaces an empty credential.
  *
  * @param endpoints gRPC addresses of the nodes, each as host:port.
  * @param apiKey API key. Set at most one of an API key, a token and a username.
@@ -33,10 +38,10 @@ import org.springframework.util.ResourceUtils;
 @ConfigurationProperties(RaftKvProperties.PREFIX)
 public record RaftKvProperties(
     @DefaultValue("localhost:9090") List<String> endpoints,
-    @DefaultValue("") String apiKey,
-    @DefaultValue("") String token,
-    @DefaultValue("") String username,
-    @DefaultValue("") String password,
+    @Nullable String apiKey,
+    @Nullable String token,
+    @Nullable String username,
+    @Nullable String password,
     @DefaultValue("10s") Duration deadline,
     @DefaultValue("true") boolean directRouting,
     @DefaultValue("false") boolean preferNearest,
@@ -98,27 +103,46 @@ public record RaftKvProperties(
 
   /** Spring also binds the variables of kvcli. They give way to the application's credentials. */
   RaftKvClientBuilder clientBuilder(Map<String, String> variables) {
-    boolean logsIn = !(username + password).isEmpty();
-    boolean isTokenOfKvcli = token.equals(variables.get("RAFTKV_TOKEN"));
-    boolean isKeyOfKvcli = apiKey.equals(variables.get("RAFTKV_API_KEY"));
-    boolean hasOwnToken = !token.isEmpty() && !isTokenOfKvcli;
+
     RaftKvClientBuilder builder =
         RaftKvClient.builder()
             .endpoints(endpoints)
             .deadline(deadline)
             .directRouting(directRouting)
             .preferNearest(preferNearest);
-    if (!apiKey.isEmpty() && !(isKeyOfKvcli && (logsIn || hasOwnToken))) {
-      builder.apiKey(apiKey);
-    }
-    if (hasOwnToken || (!token.isEmpty() && !logsIn && apiKey.isEmpty())) {
-      builder.bearerToken(token);
-    }
-    if (logsIn) {
-      builder.login(username, password);
-    }
     tls.options().ifPresent(builder::tls);
+    String ownKey = Objects.equals(apiKey, variables.get("RAFTKV_API_KEY")) ? null : apiKey;
+    String ownToken = Objects.equals(token, variables.get("RAFTKV_TOKEN")) ? null : token;
+    if (hasLength(ownKey) || hasLength(ownToken) || hasLength(username) || hasLength(password)) {
+      authenticate(builder, ownKey, ownToken);
+    } else {
+      refuseEmptyCredential();
+      authenticate(builder, apiKey, token);
+    }
     return builder;
+  }
+
+  /** Sets every credential that has a value. The builder refuses more than one. */
+  private void authenticate(
+      RaftKvClientBuilder builder, @Nullable String key, @Nullable String bearer) {
+    if (key != null && !key.isEmpty()) {
+      builder.apiKey(key);
+    }
+    if (bearer != null && !bearer.isEmpty()) {
+      builder.bearerToken(bearer);
+    }
+    if (hasLength(username) || hasLength(password)) {
+      builder.login(Objects.toString(username, ""), Objects.toString(password, ""));
+    }
+  }
+
+  /** An empty credential is a secret that did not arrive. Its substitute may have more rights. */
+  private void refuseEmptyCredential() {
+    boolean hasSubstitute = hasLength(apiKey) || hasLength(token) || !tls.cert().isEmpty();
+    if (hasSubstitute && Arrays.asList(apiKey, token, username, password).contains("")) {
+      throw new IllegalArgumentException(
+          "raftkv.api-key, raftkv.token, raftkv.username or raftkv.password is empty, and RAFTKV_API_KEY, RAFTKV_TOKEN or the client certificate would replace it; give it a value, or remove it");
+    }
   }
 
   /** Returns the endpoints, and no secret. */

@@ -364,6 +364,25 @@ final class StarterTest {
   }
 
   @Test
+  void noVariableOfKvcliAndNoCertificateReplacesAnEmptyCredential() {
+    for (Map<String, String> properties :
+        List.of(
+            Map.of("raftkv.token", "", "raftkv.api-key", "k"),
+            Map.of("raftkv.username", "", "raftkv.api-key", "k"),
+            Map.of("raftkv.token", "", "raftkv.tls.cert", "c.pem", "raftkv.tls.key", "k.pem"))) {
+      var refused =
+          assertThrows(
+              IllegalArgumentException.class,
+              () -> bound(properties).clientBuilder(Map.of("RAFTKV_API_KEY", "k")));
+      assertTrue(String.valueOf(refused.getMessage()).contains("is empty"), refused::toString);
+    }
+    var both =
+        bound(Map.of("raftkv.token", "t", "raftkv.api-key", "k"))
+            .clientBuilder(Map.of("RAFTKV_TOKEN", "t", "RAFTKV_API_KEY", "k"));
+    assertThrows(IllegalArgumentException.class, both::build);
+  }
+
+  @Test
   void aCertificateMayLieInAJar() throws IOException {
     Path jar = directory.resolve("app.jar");
     try (var out = new JarOutputStream(Files.newOutputStream(jar))) {
