@@ -24,10 +24,25 @@ public record Ended(int code, String out, String err) {
       PasswordSource.Prompt prompt,
       Map<String, String> environment,
       String... arguments) {
+    return of(in, prompt, false, environment, arguments);
+  }
+
+  public static Ended onTerminal(Map<String, String> environment, String... arguments) {
+    return of(InputStream.nullInputStream(), _ -> null, true, environment, arguments);
+  }
+
+  private static Ended of(
+      InputStream in,
+      PasswordSource.Prompt prompt,
+      boolean isTerminal,
+      Map<String, String> environment,
+      String... arguments) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     int code =
-        new KvCli(new CliContext(in, printing(out), printing(err), prompt, environment))
+        new KvCli(
+                new CliContext(
+                    in, printing(out), printing(err), prompt, environment, () -> isTerminal))
             .run(arguments);
     return new Ended(
         code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));

@@ -24,12 +24,14 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
@@ -66,7 +68,10 @@ public final class ConnectionOptions {
   private @Nullable Path caCert;
   private @Nullable Path cert;
   private @Nullable Path key;
-  private boolean hasWarnedOfFile;
+  private final Map<String, String> environment;
+
+  /** The token of a shell's last login; empty after a logout or a failed login, null before. */
+  private @Nullable String shellToken;
 
   /** The HTTP client that the commands of a shell share, or null if this is no shell. */
   private @Nullable ReloadingHttpClient sharedClient;
@@ -74,6 +79,7 @@ public final class ConnectionOptions {
   /** Takes the defaults of the options from the environment. */
   ConnectionOptions(Map<String, String> environment, Consumer<String> notes) {
     this.notes = notes;
+    this.environment = environment;
     config = file(environment, CONFIG);
     server = environment.get(variable(SERVER));
     protocol = environment.getOrDefault(variable(PROTOCOL), "http");
@@ -132,7 +138,7 @@ public final class ConnectionOptions {
             String.class,
             apiKey,
             given -> apiKey = given,
-            "API key to authenticate with; overrides --token");
+            "API key to authenticate with, instead of a token");
     addTlsOptions(model);
   }
 
@@ -189,10 +195,16 @@ public final class ConnectionOptions {
 
   /** Returns HTTP access whose calls take this long at most. */
   HttpTransport open(Duration atMost) {
-    return open(Duration.ZERO, atMost);
+    return open(Duration.ZERO, atMost, this::credential);
   }
 
-  private HttpTransport open(Duration atLeast, Duration atMost) {
+  /** Returns HTTP access without a token or API key, for a login. */
+  public HttpTransport openForLogin() {
+    return open(Duration.ZERO, TIMEOUT_MAX, () -> null);
+  }
+
+  private HttpTransport open(
+      Duration atLeast, Duration atMost, Supplier<@Nullable Credential> credentials) {
     if (isGrpc()) {
       throw usageError(
           givenName(PROTOCOL)
@@ -201,12 +213,12 @@ public final class ConnectionOptions {
     }
     List<URI> servers = addresses(HTTP_PORT);
     Map<String, String> headers = new LinkedHashMap<>();
-    String secret = apiKey();
-    if (!secret.isEmpty()) {
-      headers.put("X-API-Key", secret);
-    }
-    if (token != null && !token.isEmpty()) {
-      headers.put("Authorization", "Bearer " + checkedSecret(TOKEN, token));
+    Credential credential = credentials.get();
+    if (credential != null) {
+      switch (credential.kind()) {
+        case API_KEY -> headers.put("X-API-Key", credential.secret());
+        case TOKEN -> headers.put("Authorization", "Bearer " + credential.secret());
+      }
     }
     Duration timeLimit = timeout();
     ReloadingHttpClient shared = sharedClient;
@@ -226,7 +238,7 @@ public final class ConnectionOptions {
 
   /** Returns HTTP access that waits at least this long for a response. */
   public HttpTransport openForSlowCalls(Duration atLeast) {
-    return open(atLeast, TIMEOUT_MAX);
+    return open(atLeast, TIMEOUT_MAX, this::credential);
   }
 
   /** Returns HTTP access that waits this long, unless the user has set a timeout. */
@@ -285,27 +297,47 @@ public final class ConnectionOptions {
     return config == null ? ConnectionFile.NONE : ConnectionFile.read(givenName(CONFIG), config);
   }
 
-  /**
-   * Returns the API key, or an empty text. A user who gives a token does not get the file's rights.
-   */
-  private String apiKey() {
-    if (apiKey != null && !apiKey.isEmpty()) {
-      return checkedSecret(API_KEY, apiKey);
+  /** Works as {@link Credential#choose} with all that the user has given. */
+  private @Nullable Credential credential() {
+    List<Credential> given = new ArrayList<>();
+    if (token != null) {
+      given.add(credential(Credential.Kind.TOKEN, TOKEN, token));
     }
-    if (token != null && !token.isEmpty()) {
-      return "";
+    if (apiKey != null) {
+      given.add(credential(Credential.Kind.API_KEY, API_KEY, apiKey));
     }
-    String ofFile = checkedSecret(CONFIG, config().values().getOrDefault("api-key", ""));
-    // A failed login leaves the variable empty, and the file's key may have all rights.
-    if (!ofFile.isEmpty() && (token != null || apiKey != null) && !hasWarnedOfFile) {
-      hasWarnedOfFile = true;
-      notes.accept(
-          "Warning: "
-              + givenName(token != null ? TOKEN : API_KEY)
-              + " is empty, so this command uses the API key in "
-              + config);
+    if (shellToken != null) {
+      given.add(
+          new Credential(
+              Credential.Kind.TOKEN,
+              Credential.Source.SHELL_LOGIN,
+              "the login's token",
+              shellToken));
     }
-    return ofFile;
+    String ofFile = config().values().get("api-key");
+    if (ofFile != null) {
+      given.add(
+          new Credential(
+              Credential.Kind.API_KEY,
+              Credential.Source.FILE,
+              "the api-key of " + givenName(CONFIG),
+              ofFile));
+    }
+    return Credential.choose(given);
+  }
+
+  private Credential credential(Credential.Kind kind, String flag, String secret) {
+    if (givenName(flag).equals(flag)) {
+      return new Credential(kind, Credential.Source.OPTION, flag, secret);
+    }
+    return secret.equals(environment.get(variable(flag)))
+        ? new Credential(kind, Credential.Source.VARIABLE, variable(flag), secret)
+        : new Credential(kind, Credential.Source.SHELL_OPTION, flag, secret);
+  }
+
+  /** Makes the later lines of a shell use this token. After an empty one, they are refused. */
+  public void useInShell(String loginToken) {
+    shellToken = loginToken;
   }
 
   private @Nullable Path caCert() {
@@ -323,11 +355,12 @@ public final class ConnectionOptions {
             // command.
             .retry(RetryPolicy.DEFAULT.maxAttempts(servers.size()));
     builder.deadline(shorter(timeout(), shorter(atMost, RaftKvClientBuilder.DEADLINE_MAX)));
-    String secret = apiKey();
-    if (!secret.isEmpty()) {
-      builder.apiKey(secret);
-    } else if (token != null && !token.isEmpty()) {
-      builder.bearerToken(checkedSecret(TOKEN, token));
+    Credential credential = credential();
+    if (credential != null) {
+      switch (credential.kind()) {
+        case API_KEY -> builder.apiKey(credential.secret());
+        case TOKEN -> builder.bearerToken(credential.secret());
+      }
     }
     if (usesTls(servers)) {
       Path cas = caCert();
@@ -386,20 +419,6 @@ public final class ConnectionOptions {
   private static boolean isGiven(ParseResult parsed, String flag) {
     return parsed.hasMatchedOption(flag)
         || parsed.subcommands().stream().anyMatch(behind -> isGiven(behind, flag));
-  }
-
-  /**
-   * Returns the secret if a header can carry it. The HTTP client's own message would show the
-   * secret.
-   */
-  private String checkedSecret(String flag, String secret) {
-    if (secret.chars().allMatch(c -> c > ' ' && c < 0x7f)) {
-      return secret;
-    }
-    throw usageError(
-        givenName(flag)
-            + " holds a line break, a space or another character that a header cannot carry;"
-            + " check how it was set");
   }
 
   private Duration timeout() {

@@ -76,6 +76,9 @@ public final class ShellLines {
       return 0;
     }
     int code = execute.applyAsInt(words);
+    if (code != 0 && words.indexOf("login") == 0) {
+      cli.connection().useInShell(""); // a mistyped option keeps the command from running at all
+    }
     cli.out().flush();
     return code;
   }

@@ -41,17 +41,18 @@ final class ShellTerminal {
   }
 
   private static LineReader reader(CliContext cli, ShellLines lines, Terminal terminal) {
+    ShellHistory history = new ShellHistory(lines.commands().getSubcommands().keySet());
     LineReaderBuilder builder =
         LineReaderBuilder.builder()
             .terminal(terminal)
             .appName("kvcli")
             .parser(ShellLines.parser())
-            .history(new ShellHistory())
+            .history(history)
             .variable(LineReader.HISTORY_SIZE, HISTORY_LINES)
             .variable(LineReader.HISTORY_FILE_SIZE, HISTORY_LINES)
             .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true) // ! is an ordinary character
             .completer(new ShellCompleter(cli, lines.commands()));
-    Path file = ShellHistory.file(cli.environment(), cli::hint);
+    Path file = history.file(cli.environment(), cli::hint);
     if (file != null) {
       builder.variable(LineReader.HISTORY_FILE, file);
     }

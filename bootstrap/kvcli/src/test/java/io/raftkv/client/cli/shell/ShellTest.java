@@ -13,6 +13,8 @@ import io.raftkv.client.cli.transport.CannedServer;
 import io.raftkv.client.cli.transport.CannedServer.Reply;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,8 +22,13 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jline.reader.Candidate;
+import org.jline.reader.LineReader;
+import org.jline.reader.LineReaderBuilder;
 import org.jline.reader.Parser;
+import org.jline.terminal.Terminal;
+import org.jline.terminal.impl.DumbTerminal;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests of the shell: scripts, completion and history. */
 final class ShellTest {
   @TempDir private Path folder;
+  private final ShellHistory history = new ShellHistory(Set.of("get", "put", "cas"));
 
   private static Ended script(CannedServer server, String input, String... options) {
     List<String> arguments = new ArrayList<>(List.of(options));
@@ -197,6 +205,26 @@ final class ShellTest {
   }
 
   @Test
+  void savesNoValuesAndRemovesThoseOfEarlierVersions() throws IOException {
+    Path old = Files.createDirectory(folder.resolve("raftkv")).resolve("history");
+    Files.writeString(old, "1:put db/password VALUE\n2:get old\n");
+    Path file = history.file(Map.of("XDG_STATE_HOME", folder.toString()), _ -> {});
+    try (Terminal terminal =
+        new DumbTerminal(InputStream.nullInputStream(), OutputStream.nullOutputStream())) {
+      history.attach(
+          LineReaderBuilder.builder()
+              .terminal(terminal)
+              .variable(LineReader.HISTORY_FILE, file)
+              .build());
+      List.of("put k VALUE", "--json cas k 1 VALUE", "ptu k VALUE", "VALUE", "kvcli get new")
+          .forEach(history::add);
+      history.save();
+    }
+    assertEquals(6, history.size(), "the shell itself recalls each line");
+    assertEquals("get old\nkvcli get new\n", Files.readString(old).replaceAll("\\d+:", ""));
+  }
+
+  @Test
   void onlyTheOwnerCanReadTheHistory() throws IOException {
     List<String> hints = new ArrayList<>();
     Path state = folder.resolve("state");
@@ -205,16 +233,16 @@ final class ShellTest {
             Map.of("XDG_STATE_HOME", state.toString(), "HOME", "/no/such"),
             Map.of("HOME", folder.resolve("home").toString()),
             Map.of("HOME", folder.resolve("home").toString(), "XDG_STATE_HOME", "not/absolute"))) {
-      Path file = ShellHistory.file(environment, hints::add);
+      Path file = history.file(environment, hints::add);
       assertTrue(file != null && file.startsWith(folder), String.valueOf(file));
       assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
     }
     assertTrue(Files.exists(state.resolve("raftkv/history")));
     assertTrue(Files.exists(folder.resolve("home/.local/state/raftkv/history")));
     assertEquals(List.of(), hints);
-    assertNull(ShellHistory.file(Map.of(), hints::add));
+    assertNull(history.file(Map.of(), hints::add));
     Path blocked = Files.createFile(folder.resolve("file"));
-    assertNull(ShellHistory.file(Map.of("XDG_STATE_HOME", blocked.toString()), hints::add));
+    assertNull(history.file(Map.of("XDG_STATE_HOME", blocked.toString()), hints::add));
     assertEquals(1, hints.size(), hints.toString());
   }
 }

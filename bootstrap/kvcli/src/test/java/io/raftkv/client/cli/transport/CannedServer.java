@@ -1,5 +1,6 @@
 package io.raftkv.client.cli.transport;
 
+import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
@@ -12,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
@@ -21,6 +23,7 @@ public final class CannedServer implements AutoCloseable {
   private final HttpServer server;
   private final Function<String, Reply> responder;
   private final List<String> requests = Collections.synchronizedList(new ArrayList<>());
+  private final List<String> credentials = Collections.synchronizedList(new ArrayList<>());
 
   /**
    * A response with its status.
@@ -76,6 +79,10 @@ public final class CannedServer implements AutoCloseable {
     String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
     String request = exchange.getRequestMethod() + " " + exchange.getRequestURI() + " " + body;
     requests.add(request);
+    Headers sent = exchange.getRequestHeaders();
+    credentials.add(
+        Objects.toString(sent.getFirst("X-API-Key"), "")
+            + Objects.toString(sent.getFirst("Authorization"), ""));
     Reply reply = responder.apply(request);
     byte[] responseBody = reply.body().getBytes(StandardCharsets.UTF_8);
     if (!reply.foreign()) {
@@ -98,6 +105,11 @@ public final class CannedServer implements AutoCloseable {
   /** Returns the method, target and body of each request, in order and with spaces between them. */
   public List<String> requests() {
     return List.copyOf(requests);
+  }
+
+  /** Returns the API key and the header Authorization of each request; empty for none. */
+  public List<String> credentials() {
+    return List.copyOf(credentials);
   }
 
   /** Returns the requests that are no GET. */

@@ -33,10 +33,12 @@ public final class SessionCommands {
 
     @Override
     public void run() {
-      try (HttpTransport server = cli.connect()) {
+      cli.connection().useInShell("");
+      try (HttpTransport server = cli.connection().openForLogin()) {
         String password = passwords.currentPassword(cli, name);
         byte[] body = PlainJson.of(PlainJson.fields("username", name, "password", password));
         JsonNode reply = server.call("POST", "/auth/login", body).orFail().json();
+        cli.connection().useInShell(reply.path("token").asText());
         if (cli.json()) {
           cli.out().println(reply);
           return;
@@ -47,9 +49,11 @@ public final class SessionCommands {
                 + name
                 + " until "
                 + reply.path("expires_at").asText()
-                + "; to use the token in other commands: export RAFTKV_TOKEN=$(kvcli login "
-                + name
-                + ")");
+                + (cli.isShell()
+                    ? "; the next lines use this token"
+                    : "; to use the token in other commands: export RAFTKV_TOKEN=$(kvcli login "
+                        + name
+                        + ")"));
       }
     }
   }
@@ -66,7 +70,11 @@ public final class SessionCommands {
 
     @Override
     public void run() {
-      cli.call("POST", "/auth/logout");
+      try {
+        cli.call("POST", "/auth/logout");
+      } finally {
+        cli.connection().useInShell("");
+      }
       if (cli.json()) {
         cli.print(PlainJson.fields("status", "success"));
       } else {

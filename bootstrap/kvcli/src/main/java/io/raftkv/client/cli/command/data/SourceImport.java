@@ -33,6 +33,9 @@ final class SourceImport {
             "check the keys, show what a configuration file would change, and write nothing")
     boolean dryRun;
 
+    @Option(names = "--values", description = "show values even if the output is no terminal")
+    boolean values;
+
     @Option(
         names = "--exit-code",
         description = "with --dry-run, exit with 5 if the import would change a key")
@@ -89,7 +92,7 @@ final class SourceImport {
         diff.leaveOut(name -> name.startsWith(".") || name.contains("/."));
       }
       if (options.dryRun || options.delete) {
-        diff.show(options.dryRun);
+        diff.show(options.dryRun, options.values);
       }
       if (options.delete) {
         diff.comparePrefix();
@@ -189,6 +192,9 @@ final class SourceImport {
             "create", totals.create(), "change", totals.change(), "unchanged", totals.unchanged()));
     if (options.delete) {
       fields.putAll(PlainJson.fields("deleted", totals.delete(), "state", diff.state()));
+    }
+    if (options.dryRun || options.delete) {
+      fields.put("keys", diff.shown());
     }
     if (!change.id().isEmpty()) {
       fields.put("change_id", change.id());

@@ -63,7 +63,7 @@ public final class ListCommand implements Runnable {
             Integer.class,
             given,
             number -> given = number,
-            "maximum number of keys; 0 for all; default 1000")
+            "maximum number of keys; 0 for all; default 1000 on a terminal and with --json")
         .flag(
             "--values",
             values,
@@ -96,7 +96,8 @@ public final class ListCommand implements Runnable {
       throw new CliException(
           CliException.USAGE, "--keys-only and --null do not go with --values or --json");
     }
-    int limit = given != null ? given : bare ? 0 : LIMIT;
+    boolean isPiped = bare || !(cli.isTerminal() || cli.json()); // no program notices a hint
+    int limit = given != null ? given : isPiped ? 0 : LIMIT;
     KvTransport.Listing found;
     try (KvTransport server = cli.keys(KeyEncoding.of(base64))) {
       if (at != null) {

@@ -1,11 +1,15 @@
 package io.raftkv.client.cli.command.kv;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.client.cli.context.CliContext;
+import io.raftkv.client.cli.io.JsonText;
 import io.raftkv.client.cli.io.PlainJson;
 import io.raftkv.client.cli.io.ValueDiff;
 import io.raftkv.client.cli.transport.KeyEncoding;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Prints the keys of a plan, and counts them. The changes are those of {@code GET /diff}. */
@@ -19,6 +23,8 @@ final class PlanPreview {
   private final KeyEncoding encoding;
   private final Words words;
   private final boolean showsAll;
+  private final boolean showsValues;
+  private final List<JsonNode> keys = new ArrayList<>();
   private long restore;
   private long reset;
   private long remove;
@@ -31,7 +37,8 @@ final class PlanPreview {
     static final Words IMPORT = new Words("create", "change", "delete");
   }
 
-  PlanPreview(CliContext cli, KeyEncoding encoding, Words words, boolean showsAll) {
+  PlanPreview(CliContext cli, KeyEncoding encoding, Words words, boolean showsAll, boolean values) {
+    this.showsValues = values || cli.isTerminal();
     this.words = words;
     this.cli = cli;
     this.encoding = encoding;
@@ -50,17 +57,42 @@ final class PlanPreview {
   void show(JsonNode received) {
     JsonNode change = encoding.recoded(received);
     String action = count(change);
+    if (cli.json() && words.equals(Words.IMPORT)) {
+      ObjectNode listed = JsonText.MAPPER.createObjectNode().put("action", action);
+      listed.setAll((ObjectNode) change);
+      // An import's preview has the store's version in "new", and the file's in "old".
+      JsonNode stored = listed.remove("new");
+      listed.set("new", listed.remove("old"));
+      listed.set("old", stored);
+      keys.add(printed(listed.without("kind")));
+    }
     boolean isEarly = planned() <= SHOWN_MAX || (!change.hasNonNull("old") && remove <= SHOWN_MAX);
     if (cli.json() && showsAll && words.equals(Words.REVERT)) {
-      cli.out().println(change);
+      cli.out().println(printed(change));
     } else if (!cli.json() && (showsAll || isEarly)) {
       shown++;
       cli.out().println("%-9s".formatted(action) + UndoCalls.key(change) + lifeText(change));
-      if (change.has("new")) {
+      if (showsValues && change.has("new")) {
         ValueDiff.lines(valueOf(change.path("new")), valueOf(change.path("old")))
             .forEach(line -> cli.out().println("  " + line));
       }
     }
+  }
+
+  /** Returns the change as JSON may show it. Values may be secrets, and pipes end in logs. */
+  private JsonNode printed(JsonNode change) {
+    if (showsValues) {
+      return change;
+    }
+    JsonNode copy = change.deepCopy();
+    copy.findParents("value_base64")
+        .forEach(version -> ((ObjectNode) version).remove("value_base64"));
+    return copy;
+  }
+
+  /** Returns the changes of an import, for its one object of JSON. */
+  List<JsonNode> keys() {
+    return keys;
   }
 
   private static String lifeText(JsonNode change) {
@@ -111,7 +143,7 @@ final class PlanPreview {
     cli.out()
         .println(
             cli.json()
-                ? change.toString()
+                ? printed(change).toString()
                 : "skip     " + UndoCalls.key(change) + ": " + reason(change, ifChanged));
   }
 

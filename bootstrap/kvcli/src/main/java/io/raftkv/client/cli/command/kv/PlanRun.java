@@ -73,7 +73,13 @@ final class PlanRun {
   }
 
   PlanRun(
-      CliContext cli, Kind kind, String prefix, KeyEncoding encoding, boolean dryRun, boolean yes) {
+      CliContext cli,
+      Kind kind,
+      String prefix,
+      KeyEncoding encoding,
+      boolean dryRun,
+      boolean yes,
+      boolean values) {
     this.cli = cli;
     this.kind = kind;
     this.prefix = prefix;
@@ -81,7 +87,7 @@ final class PlanRun {
     this.dryRun = dryRun;
     this.yes = yes;
     this.server = new UndoCalls(cli, encoding);
-    this.preview = new PlanPreview(cli, encoding, PlanPreview.Words.REVERT, dryRun);
+    this.preview = new PlanPreview(cli, encoding, PlanPreview.Words.REVERT, dryRun, values);
   }
 
   /** Sets whether each key gets a revision of its own. A new plan keeps this for later runs. */

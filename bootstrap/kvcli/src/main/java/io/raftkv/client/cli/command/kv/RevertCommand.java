@@ -48,6 +48,9 @@ public final class RevertCommand implements Runnable {
   @Option(names = "--dry-run", description = "show the whole plan, and change nothing")
   private boolean dryRun;
 
+  @Option(names = "--values", description = "show values even if the output is no terminal")
+  private boolean values;
+
   @Option(names = "--yes", description = "do not ask")
   private boolean yes;
 
@@ -87,7 +90,7 @@ public final class RevertCommand implements Runnable {
     if (moment != null && moment.time() == null) {
       cli.hint(Revisions.bothCounts("--to", to));
     }
-    new PlanRun(cli, PlanRun.Kind.REVERT, prefix, KeyEncoding.of(base64), dryRun, yes)
+    new PlanRun(cli, PlanRun.Kind.REVERT, prefix, KeyEncoding.of(base64), dryRun, yes, values)
         .oneByOne(oneByOne)
         .perform(
             run -> {

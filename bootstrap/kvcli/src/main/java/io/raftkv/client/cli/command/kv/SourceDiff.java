@@ -1,5 +1,6 @@
 package io.raftkv.client.cli.command.kv;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.raftkv.client.cli.command.kv.StoredKeys.Stored;
@@ -65,8 +66,13 @@ public final class SourceDiff implements AutoCloseable {
   }
 
   /** Makes the comparison print the first differences with their values, or all of them. */
-  public void show(boolean all) {
-    preview = new PlanPreview(cli, KeyEncoding.TEXT, PlanPreview.Words.IMPORT, all);
+  public void show(boolean all, boolean values) {
+    preview = new PlanPreview(cli, KeyEncoding.TEXT, PlanPreview.Words.IMPORT, all, values);
+  }
+
+  /** Returns the differences that {@code --json} lists; none without {@link #show}. */
+  public List<JsonNode> shown() {
+    return preview == null ? List.of() : preview.keys();
   }
 
   /** Names the keys below the prefix that the source cannot have. They are not deleted. */

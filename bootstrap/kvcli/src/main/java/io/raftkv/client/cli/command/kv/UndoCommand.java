@@ -51,6 +51,9 @@ public final class UndoCommand implements Runnable {
   @Option(names = "--dry-run", description = "show the whole plan, and change nothing")
   private boolean dryRun;
 
+  @Option(names = "--values", description = "show values even if the output is no terminal")
+  private boolean values;
+
   @Option(names = "--yes", description = "do not ask")
   private boolean yes;
 
@@ -96,7 +99,7 @@ public final class UndoCommand implements Runnable {
             named == null
                 ? resumes || (at != null && at.equals(goal.moment().time()))
                 : goal.to().equals(named.toString());
-    new PlanRun(cli, PlanRun.Kind.UNDO, prefix, KeyEncoding.of(base64), dryRun, yes)
+    new PlanRun(cli, PlanRun.Kind.UNDO, prefix, KeyEncoding.of(base64), dryRun, yes, values)
         .perform(
             run -> {
               if (abandon) {

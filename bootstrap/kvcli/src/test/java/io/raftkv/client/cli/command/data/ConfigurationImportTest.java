@@ -65,7 +65,7 @@ final class ConfigurationImportTest {
               "change   other\n  -old\n  +new\nchange   ttl: it will no longer expire\ncreate   fresh\n  +x\n'%s' is sound: 1 to create, 2 to change, 1 unchanged\n"
                   .formatted(file),
               ""),
-          cli(server, "import", "--dry-run", "--format", "properties", file));
+          cli(server, "import", "--dry-run", "--values", "--format", "properties", file));
       assertEquals(List.of(), server.writes());
     }
   }
@@ -147,8 +147,24 @@ final class ConfigurationImportTest {
     var _ = file("d/a", "1");
     try (CannedServer server = CannedServer.http("127.0.0.1", WITH_LOCK)) {
       Ended ended = cli(server, "import", "--delete", "--dry-run", "--prefix=d", folder + "/d");
-      assertTrue(ended.out().startsWith("delete   d/old\n  -1\n'"), ended::toString);
+      assertTrue(ended.out().startsWith("delete   d/old\n'"), ended::toString);
       assertTrue(ended.err().contains("d/.hidden, d/job/a1"), ended::toString);
+    }
+  }
+
+  @Test
+  void aDryRunShowsKeysAlwaysAndValuesOnRequest() throws IOException {
+    try (CannedServer server = CannedServer.http("127.0.0.1", WITH_LOCK)) {
+      String file = file("a.yml", "a: SECRET");
+      String text = cli(server, "import", "--dry-run", "--prefix=d", file).out();
+      assertTrue(text.startsWith("change   d/a\n'"), text);
+      text = cli(server, "import", "--dry-run", "--values", "--prefix=d", file).out();
+      assertTrue(text.startsWith("change   d/a\n  -1\n  +SECRET\n"), text);
+      String json = cli(server, "import", "--dry-run", "--json", "--prefix=d", file).out();
+      assertTrue(
+          json.contains("[{\"action\":\"change\",\"key\":\"d/a\",\"new\":{},\"old\":{}}]"), json);
+      json = cli(server, "import", "--dry-run", "--json", "--values", "--prefix=d", file).out();
+      assertTrue(json.contains("\"new\":{\"value_base64\":\"U0VDUkVU\"}"), json);
     }
   }
 

@@ -94,8 +94,8 @@ final class ReadCommandsTest {
       assertEquals(
           "{\"keys\":[\"a\"],\"count\":1,\"prefix\":\"\",\"limit\":1,\"has_more\":true}\n",
           Ended.of(environment, "--json", "list", "--limit", "1").out());
-      assertEquals("GET /keys?limit=1000&prefix=&cursor= ", server.requests().getFirst());
-      assertEquals(0, Ended.of(environment, "list", "a/").code());
+      assertEquals("GET /keys?limit=0&prefix=&cursor= ", server.requests().getFirst());
+      assertEquals(0, Ended.onTerminal(environment, "list", "a/").code());
       assertEquals("GET /keys?limit=1000&prefix=a%2F&cursor= ", server.requests().getLast());
       assertEquals(CliException.USAGE, Ended.of(environment, "list", "a", "--prefix", "b").code());
     }
@@ -103,7 +103,7 @@ final class ReadCommandsTest {
     try (CannedServer server =
         CannedServer.responding(
             _ -> CannedServer.Reply.ok("{\"keys\":[" + keys + "],\"next_cursor\":\"c\"}"))) {
-      Ended cut = Ended.of(Map.of("RAFTKV_SERVER", "127.0.0.1:" + server.port()), "list");
+      Ended cut = Ended.onTerminal(Map.of("RAFTKV_SERVER", "127.0.0.1:" + server.port()), "list");
       assertEquals("There are more keys; --limit 0 lists all\n", cut.err());
     }
   }
@@ -174,8 +174,7 @@ final class ReadCommandsTest {
       assertEquals(
           new Ended(0, "Found 2 keys:\na   one\nbc  (1 bytes)\n", ""),
           Ended.of(environment, "list", "--values"));
-      assertEquals(
-          "GET /keys?limit=1000&prefix=&cursor=&values=true ", server.requests().getFirst());
+      assertEquals("GET /keys?limit=0&prefix=&cursor=&values=true ", server.requests().getFirst());
       String json = Ended.of(environment, "--json", "list", "--values").out();
       assertTrue(
           json.endsWith(

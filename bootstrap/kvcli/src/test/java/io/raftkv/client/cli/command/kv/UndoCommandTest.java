@@ -71,7 +71,7 @@ final class UndoCommandTest {
   @Test
   void showsRemovalsFirstAndValuesAsADiffAndNamesConflicts() throws IOException {
     try (CannedServer server = server()) {
-      Ended ended = run(server, "undo --yes");
+      Ended ended = run(server, "undo --yes --values");
       assertEquals(1, ended.code());
       assertLinesMatch(
           List.of(
@@ -89,6 +89,17 @@ final class UndoCommandTest {
               "Reverted 3 keys; kvcli undo --change " + ID + " takes that back"),
           ended.out().lines().toList());
       assertFalse(server.writes().getFirst().matches(".*(\"new\"|\"d\").*"));
+    }
+  }
+
+  @Test
+  void aPipeGetsTheKeysWithoutValues() throws IOException {
+    try (CannedServer server = server()) {
+      String text = run(server, "undo --dry-run").out();
+      assertTrue(text.contains("remove   b\nreset    a\nrestore  c\n"), text);
+      String json = run(server, "undo --dry-run --json").out();
+      assertTrue(json.contains("\"key\":\"a\"") && !json.contains("value_base64"), json);
+      assertTrue(run(server, "undo --dry-run --json --values").out().contains("value_base64"));
     }
   }
 
