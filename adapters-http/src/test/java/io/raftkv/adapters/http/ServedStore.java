@@ -13,6 +13,7 @@ import io.raftkv.application.admission.SlowRequests;
 import io.raftkv.application.admission.UseCases;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.admin.Alarm;
+import io.raftkv.application.api.admin.BackupEncryption;
 import io.raftkv.application.api.admin.DebugArchives;
 import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.api.admin.NodeStatus;
@@ -192,6 +193,7 @@ public final class ServedStore implements AutoCloseable {
             useCases.accounts(),
             useCases.roles(),
             new LogSnapshots(log, ReadBarrier.ALONE),
+            BackupEncryption.NONE,
             StoredValues.NONE,
             backups,
             seconds -> debugArchives.create(seconds),

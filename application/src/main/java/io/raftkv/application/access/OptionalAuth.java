@@ -65,6 +65,11 @@ public record OptionalAuth(
   }
 
   @Override
+  public AuthReply authenticateEvenIfStale(Credentials credentials, Origin origin) {
+    return delegateFor(credentials).authenticateEvenIfStale(credentials, origin);
+  }
+
+  @Override
   public AuthReply confirm(Caller caller, Action action) {
     return delegateFor(caller).confirm(caller, action);
   }

@@ -43,15 +43,24 @@ final class UnappliedAuth {
       return CompletableFuture.completedFuture(false);
     }
     if (scan == null || scan.getNow(Finding.OFF) == Finding.UNKNOWN) {
-      AtomicReference<Finding> last = new AtomicReference<>(Finding.UNCHANGED);
-      scan =
-          readGate
-              .readUnapplied(
-                  batch ->
-                      batch.commands().forEach(command -> last.set(after(command, last.get()))))
-              .handle((isWhole, error) -> error == null && isWhole ? last.get() : Finding.UNKNOWN);
+      scan = read();
     }
     return scan.thenApply(found -> mayBeEnabled(found) && !readGate.hasCaughtUp());
+  }
+
+  /** Returns whether the entries that are unapplied now leave the auth state as it is. */
+  CompletableFuture<Boolean> isUnchanged() {
+    return readGate.hasCaughtUp()
+        ? CompletableFuture.completedFuture(true)
+        : read().thenApply(found -> found == Finding.UNCHANGED);
+  }
+
+  private CompletableFuture<Finding> read() {
+    AtomicReference<Finding> last = new AtomicReference<>(Finding.UNCHANGED);
+    return readGate
+        .readUnapplied(
+            batch -> batch.commands().forEach(command -> last.set(after(command, last.get()))))
+        .handle((isWhole, error) -> error == null && isWhole ? last.get() : Finding.UNKNOWN);
   }
 
   private boolean mayBeEnabled(Finding found) {

@@ -147,6 +147,38 @@ public final class UserAuth implements AccessControl {
         : open(origin, true, () -> authenticate(credentials, origin, false));
   }
 
+  @Override
+  public AuthReply authenticateEvenIfStale(Credentials credentials, Origin origin) {
+    return new AuthReply.Later(
+        toFuture(authenticateFresh(credentials, origin))
+            .thenCompose(
+                fresh ->
+                    fresh instanceof AuthReply.Unavailable
+                        ? byOwnLog(credentials, origin, fresh)
+                        : toFuture(fresh)));
+  }
+
+  /**
+   * Authenticates by the committed entries of this node's log. After a restart, the node may have
+   * forgotten that later entries are committed, too. So none of those may change the auth state.
+   */
+  private CompletableFuture<AuthReply> byOwnLog(
+      Credentials credentials, Origin origin, AuthReply unavailable) {
+    return readGate
+        .whenCommittedApplied()
+        .thenApply(
+            reached ->
+                unlessRefused(
+                    reached, () -> isEnabled() ? replyIfAdmin(credentials, origin) : open(origin)))
+        .thenCompose(
+            own ->
+                own instanceof AuthReply.Admitted
+                    ? unapplied
+                        .isUnchanged()
+                        .thenApply(isUnchanged -> isUnchanged ? own : unavailable)
+                    : toFuture(own));
+  }
+
   /**
    * Returns whether these credentials could be the reason why the caller is let in, although this
    * node requires none. Their sender may know from another node that credentials are required.

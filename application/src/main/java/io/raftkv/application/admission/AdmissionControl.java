@@ -203,6 +203,12 @@ public final class AdmissionControl {
     return decide(reply, origin, action, name, true);
   }
 
+  /** Works as {@link #admit} for a caller who asks for a stale backup, which needs no quorum. */
+  public Admission admitEvenIfStale(
+      Credentials credentials, Origin origin, Action action, String name) {
+    return decide(access.authenticateEvenIfStale(credentials, origin), origin, action, name, true);
+  }
+
   /** Admits a caller whom the API has identified itself. */
   public Admission admit(Caller caller, Action action, String name) {
     return decide(caller, action, name, true);

@@ -1,6 +1,7 @@
 package io.raftkv.application.admission;
 
 import io.raftkv.application.api.Deadlines;
+import io.raftkv.application.api.admin.BackupEncryption;
 import io.raftkv.application.api.admin.Backups;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.DebugArchives;
@@ -34,6 +35,7 @@ public record UseCases(
     Accounts accounts,
     Roles roles,
     Snapshots snapshots,
+    BackupEncryption backupEncryption,
     StoredValues storedValues,
     Backups backups,
     DebugArchives debugArchives,

@@ -59,6 +59,6 @@ public enum Refusal {
 
   /** The node is shutting down. */
   SHUTTING_DOWN,
-  /** The cluster is a standby, or demoted. The other site takes the writes. */
+  /** The cluster is a standby, or demoted. The other site has the present state. */
   NOT_PRIMARY
 }

@@ -30,11 +30,12 @@ import org.jspecify.annotations.Nullable;
  * <p>So a shared backup store gets one backup at a time, and another node steps in if the leader
  * cannot reach that store. If each node has a folder of its own, each folder gets its own backups.
  *
- * <p>A node without a quorum waits longest, because its backup may lack acknowledged writes. It
- * takes one only if that has more in it than all others. One thread runs the schedule; any thread
- * may call the methods of {@link Backups}.
+ * <p>A node without a quorum takes no backup, and reports the failure once one is overdue. One
+ * thread runs the schedule; any thread may call the methods of {@link Backups}.
  */
 public final class BackupSchedule implements Backups {
+  private static final String NO_QUORUM =
+      "the node has no quorum, so a backup might lack acknowledged writes; start the other nodes, or save what this node has by kvcli backup --stale";
   private static final int SHARE = 10;
   private static final Duration PAUSE_MAX = Duration.ofMinutes(10);
 
@@ -117,7 +118,7 @@ public final class BackupSchedule implements Backups {
       return;
     }
     try {
-      take(true);
+      take();
     } catch (IOException e) {
       failed(e);
     } catch (RuntimeException error) {
@@ -163,7 +164,7 @@ public final class BackupSchedule implements Backups {
     if (hasQuorum) {
       takeRequested();
     } else {
-      refuseRequests("the node has no leader, so a backup might lack acknowledged writes");
+      refuseRequests(NO_QUORUM);
     }
     Instant now = clock.instant();
     if (began == null || began.isAfter(now)) {
@@ -180,11 +181,13 @@ public final class BackupSchedule implements Backups {
     next = now.plus(pause);
     try {
       Instant due = due(list(), now, began, hasQuorum);
-      if (!now.isBefore(due)) {
-        take(hasQuorum);
-      } else {
+      if (now.isBefore(due)) {
         failure = null;
         next = due.isBefore(next) ? due : next;
+      } else if (hasQuorum) {
+        take();
+      } else {
+        refused(NO_QUORUM);
       }
     } catch (IOException e) {
       failed(e);
@@ -227,21 +230,20 @@ public final class BackupSchedule implements Backups {
         .plus(grace);
   }
 
-  private void take(boolean hasQuorum) throws IOException {
+  private void refused(String why) {
+    failure = why;
+    observer.refused(why);
+  }
+
+  private void take() throws IOException {
     Instant start = clock.instant();
-    switch (backups.take(!hasQuorum, observer::advanced)) {
-      case StoreBackups.Result.Refused(String why) -> {
-        failure = why;
-        observer.refused(why);
-      }
-      case StoreBackups.Result.Unneeded _ -> {}
+    switch (backups.take(observer::advanced)) {
+      case StoreBackups.Result.Refused(String why) -> refused(why);
       case StoreBackups.Result.Kept(BackupName name, long bytes) -> {
         newest = stored(name);
         failure = null;
         observer.kept(name.text(), bytes, Duration.between(start, clock.instant()));
-        if (!name.hasQuorum()) {
-          return; // it replaces no other backup
-        }
+
         // Older backups go only after the new one has been verified.
         StoreBackups.Cleared cleared = backups.removeObsolete(name);
         observer.removed(cleared.removed());

@@ -3,7 +3,7 @@ package io.raftkv.application.backup;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.BackupReply;
 import io.raftkv.application.api.admin.Snapshots;
-import io.raftkv.application.clock.StoreClock;
+import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.port.Environment;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.backup.BackupFormat;
@@ -64,12 +64,6 @@ public final class StoreBackups {
 
     /** No backup was taken, and the others are unchanged. The text says why in a few words. */
     record Refused(String why) implements Result {}
-
-    /**
-     * No backup was taken, because this node has no quorum, and nothing that an earlier backup
-     * lacks.
-     */
-    record Unneeded() implements Result {}
   }
 
   /**
@@ -168,27 +162,22 @@ public final class StoreBackups {
   /**
    * Takes a backup of everything that was acknowledged before the call, and reads it back. Blocks.
    *
-   * @param withoutQuorum whether to take a backup even if this node has no quorum, so that the
-   *     backup may lack acknowledged writes. Its name then says so
    * @param progress receives the size of each piece that is written
    * @throws IOException if the backup store fails, or has changed what it was given; older backups
    *     are unchanged
    */
-  public Result take(boolean withoutQuorum, LongConsumer progress) throws IOException {
-    if (withoutQuorum && identity.name().isEmpty()) {
-      return new Result.Unneeded(); // an identity cannot be stored without a quorum
-    }
+  public Result take(LongConsumer progress) throws IOException {
     String nameless = identity.createIfMissing();
     if (nameless != null) {
       return new Result.Refused(nameless);
     }
-    boolean knowsTime = !(clock instanceof StoreClock store) || store.settle();
+
     Instant now = clock.instant(); // later writes may be missing
     // Opening a file that was just written is fast enough for the thread that wrote it.
-    return switch (snapshots.backup(Runnable::run).join()) {
+    return switch (snapshots.backup(Runnable::run, ReadConsistency.LINEARIZABLE).join()) {
       case BackupReply.Refused(Refusal why) -> refused(why);
       case BackupReply.Failed(String reason) -> new Result.Refused(reason);
-      case BackupReply.Opened(var snapshot, InputStream contents, Refusal doubt, var position) -> {
+      case BackupReply.Opened(var snapshot, InputStream contents, _, var position) -> {
         String mark = HexFormat.of().toHexDigits((short) random.nextInt());
         BackupName name =
             new BackupName(
@@ -196,19 +185,9 @@ public final class StoreBackups {
                 now,
                 snapshot.revision(),
                 mark,
-                doubt == null,
+                true,
                 format.encryption());
         try (contents) {
-          if (doubt != null && !withoutQuorum) {
-            yield refused(doubt);
-          }
-          if (doubt == null && !knowsTime) {
-            // The quorum has come meanwhile, and the next attempt gets the store's date.
-            yield new Result.Unneeded();
-          }
-          if (doubt != null && list().stream().anyMatch(old -> old.revision() >= name.revision())) {
-            yield new Result.Unneeded();
-          }
           forks.accept(name);
           long bytes = keep(name.text(), snapshot.bytes(), contents, progress);
           if (catalog != null && position != null) {

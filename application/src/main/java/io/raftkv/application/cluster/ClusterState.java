@@ -1,5 +1,6 @@
 package io.raftkv.application.cluster;
 
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.Leadership;
 import io.raftkv.application.api.kv.ReadConsistency;
@@ -73,6 +74,19 @@ public final class ClusterState {
   /** Returns why this node takes no writes although its cluster's role allows them, or null. */
   public @Nullable WriteHold hold() {
     return hold.get();
+  }
+
+  /** Returns why this node may not act as a node of the primary; null if it may. */
+  public @Nullable Refusal notPrimary() {
+    WriteHold held = hold();
+    if (held != null) {
+      return held.refusal();
+    }
+    if (!role().refusesWrites()) {
+      return null;
+    }
+    // While the log is replayed, the role may be one of the past.
+    return isOpen() ? Refusal.NOT_PRIMARY : Refusal.RECOVERING;
   }
 
   public AppliedState view() {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The leases behind a {@link WriteGate}. A renewal is no write: the leader decides it. */
 record GatedLeases(Leases leases, Supplier<@Nullable Refusal> refusal) implements Leases {
-  private <T> CompletableFuture<LeaseReply<T>> write(
+  private <T> CompletableFuture<LeaseReply<T>> gated(
       Supplier<CompletableFuture<LeaseReply<T>>> call) {
     Refusal why = refusal.get();
     return why == null
@@ -22,12 +22,12 @@ record GatedLeases(Leases leases, Supplier<@Nullable Refusal> refusal) implement
 
   @Override
   public CompletableFuture<LeaseReply<Held>> grant(Duration timeToLive, long id) {
-    return write(() -> leases.grant(timeToLive, id));
+    return gated(() -> leases.grant(timeToLive, id));
   }
 
   @Override
   public CompletableFuture<LeaseReply<Ended>> revoke(long id) {
-    return write(() -> leases.revoke(id));
+    return gated(() -> leases.revoke(id));
   }
 
   @Override
@@ -37,12 +37,12 @@ record GatedLeases(Leases leases, Supplier<@Nullable Refusal> refusal) implement
 
   @Override
   public CompletableFuture<LeaseReply<LeaseDetails>> show(long id, int keysAtMost) {
-    return leases.show(id, keysAtMost);
+    return gated(() -> leases.show(id, keysAtMost));
   }
 
   @Override
   public CompletableFuture<LeaseReply<Page>> list(long after, int limit) {
-    return leases.list(after, limit);
+    return gated(() -> leases.list(after, limit));
   }
 
   @Override

@@ -9,13 +9,13 @@ import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.Leases;
 import io.raftkv.application.api.kv.OrderedTransaction;
 import io.raftkv.application.api.kv.OrderedTransaction.Operation;
+import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.shard.rpc.RequestContext;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.command.TxnTree;
 import io.raftkv.domain.shard.ShardMap;
-import io.raftkv.domain.state.StandbyRole;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -23,9 +23,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The only place that refuses a client's write because of a hold, the cluster's role or an unknown
- * time. A transaction that only reads passes, and so does a retry whose outcome is remembered. The
- * state machines check the role again, since it may change while a write is under way.
+ * The only place that refuses a client's request because of a hold, the cluster's role or an
+ * unknown time. Stale reads pass, and so does a retry whose outcome is remembered. Each group
+ * checks the role again, since it may change while a request is under way.
  */
 public final class WriteGate implements StoreProvider {
   private final ClusterState cluster;
@@ -64,27 +64,24 @@ public final class WriteGate implements StoreProvider {
     return cluster.map();
   }
 
-  /** Returns why the node takes no writes; null if it does. */
-  private @Nullable Refusal refusal(boolean isCompaction) {
-    WriteHold hold = cluster.hold();
-    if (hold != null) {
-      return hold.refusal();
-    }
-    StandbyRole role = cluster.role();
-    if (isCompaction ? role.compacts() : !role.refusesWrites()) {
-      return null;
-    }
-    // While the log is replayed, the role may be one of the past.
-    return cluster.isOpen() ? Refusal.NOT_PRIMARY : Refusal.RECOVERING;
-  }
-
   private @Nullable Refusal refusal(KvRequest.Write<?> write) {
-    Refusal why =
-        refusal(write instanceof KvRequest.Compact || write instanceof KvRequest.CompactAll);
+    Refusal why = cluster.notPrimary();
     if (why == null) {
       return cluster.time().givesDeadlines() || !hasDeadline(write) ? null : Refusal.RECOVERING;
     }
-    return write instanceof KvRequest.OrderedTxn(var txn, _) && txn.onlyReads() ? null : why;
+    return switch (write) {
+      case KvRequest.Compact _, KvRequest.CompactAll _ ->
+          cluster.hold() == null && cluster.role().compacts() ? null : why;
+      case KvRequest.OrderedTxn(var txn, _) when txn.onlyReads() && txn.isStale() -> null;
+      default -> why;
+    };
+  }
+
+  /** The changes of one revision never get old, so any site may show them. */
+  private @Nullable Refusal refusal(KvRequest.Read<?> read) {
+    return read.consistency() == ReadConsistency.STALE || read instanceof KvRequest.ReadRevision
+        ? null
+        : cluster.notPrimary();
   }
 
   private static boolean hasDeadline(KvRequest.Write<?> write) {
@@ -154,9 +151,20 @@ public final class WriteGate implements StoreProvider {
       implements KeyValueStore {
     @Override
     public <R> CompletableFuture<R> execute(KvRequest<R> request) {
-      if (!(request instanceof KvRequest.Write<R> given)) {
-        return store.execute(request);
-      }
+      return switch (request) {
+        case KvRequest.Read<R> read -> read(read);
+        case KvRequest.Write<R> write -> write(write);
+      };
+    }
+
+    private <R> CompletableFuture<R> read(KvRequest.Read<R> read) {
+      Refusal why = gate.refusal(read);
+      return why == null
+          ? store.execute(read)
+          : CompletableFuture.completedFuture(read.refused(why));
+    }
+
+    private <R> CompletableFuture<R> write(KvRequest.Write<R> given) {
       KvRequest.Write<R> write = gate.forAllNodes(given);
       Refusal why = gate.refusal(write);
       return why == null
@@ -171,7 +179,7 @@ public final class WriteGate implements StoreProvider {
 
     @Override
     public Leases leases() {
-      return new GatedLeases(store.leases(), () -> gate.refusal(false));
+      return new GatedLeases(store.leases(), gate.cluster::notPrimary);
     }
 
     @Override

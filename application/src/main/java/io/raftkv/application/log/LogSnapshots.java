@@ -5,6 +5,7 @@ import io.raftkv.application.api.admin.BackupReply;
 import io.raftkv.application.api.admin.Snapshot;
 import io.raftkv.application.api.admin.SnapshotReply;
 import io.raftkv.application.api.admin.Snapshots;
+import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.port.log.ReadBarrier;
 import io.raftkv.application.port.log.ReplicatedLog;
 import java.io.FileNotFoundException;
@@ -33,8 +34,31 @@ public final class LogSnapshots implements Snapshots {
   }
 
   @Override
-  public CompletableFuture<BackupReply> backup(Executor files) {
-    return barrier.reach().thenCompose(reached -> backup(files, ATTEMPTS, reached.refusal()));
+  public CompletableFuture<BackupReply> backup(Executor files, ReadConsistency least) {
+    return barrier
+        .reach()
+        .thenCompose(
+            reached -> {
+              Refusal doubt = reached.refusal();
+              if (doubt == null) {
+                return backup(files, ATTEMPTS, null);
+              }
+              return least == ReadConsistency.STALE
+                  ? staleBackup(files, doubt)
+                  : completed(new BackupReply.Refused(doubt));
+            });
+  }
+
+  private CompletableFuture<BackupReply> staleBackup(Executor files, Refusal doubt) {
+    // The barrier may end on the apply thread, which must not wait for a snapshot.
+    return barrier
+        .reachCommitted()
+        .thenComposeAsync(
+            own ->
+                own.refusal() == null
+                    ? backup(files, ATTEMPTS, doubt)
+                    : completed(new BackupReply.Refused(own.refusal())),
+            files);
   }
 
   private CompletableFuture<BackupReply> backup(

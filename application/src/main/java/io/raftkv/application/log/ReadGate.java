@@ -76,6 +76,11 @@ public final class ReadGate {
                     : CompletableFuture.completedFuture(refused.apply(reached.refusal())));
   }
 
+  /** Works as {@link ReadBarrier#reachCommitted}. */
+  public CompletableFuture<ReadBarrier.Reached> whenCommittedApplied() {
+    return barrier.reachCommitted();
+  }
+
   /** Returns why the state is wrong or will stay old; null if it is neither. Never waits. */
   public @Nullable Refusal unavailableReason() {
     return barrier.unavailableReason();

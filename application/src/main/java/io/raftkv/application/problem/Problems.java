@@ -82,7 +82,7 @@ public final class Problems {
       case NOT_PRIMARY ->
           unavailable(
               "standby",
-              "this cluster is a standby, or demoted, and takes no writes; use the primary");
+              "this cluster is a standby, or demoted: it takes no writes, and its keys may be old; use the primary, or read with consistency=stale (kvcli: --stale)");
       case SHUTTING_DOWN -> unavailable("shutting_down", "this node stops; use another one");
     };
   }
@@ -129,6 +129,22 @@ public final class Problems {
     return unavailable(
         "snapshot_failed",
         reason + "; nothing was lost: see the node's log and its disk, then try again");
+  }
+
+  /** Returns the problem of a backup that the node refuses. */
+  public static Problem noBackup(Refusal why) {
+    Problem problem = of(why);
+    String stale = ", or save what this node has by kvcli backup --stale (consistency=stale)";
+    return switch (why) {
+      case NO_LEADER ->
+          unavailable(
+              problem.code(),
+              "this node has no quorum, so a backup might lack acknowledged writes; start the other nodes"
+                  + stale);
+      case LOG_FAILED, REMOVED, DIVERGED, OUTDATED ->
+          unavailable(problem.code(), problem.message() + "; back up another node" + stale);
+      default -> problem;
+    };
   }
 
   /** Returns the problem of a request that needs a value which the node's disk has lost. */

@@ -103,6 +103,12 @@ public final class ShardServer {
   }
 
   private CompletableFuture<ShardResponse> dispatch(ShardRequest request) {
+    if (request.body() instanceof ImageRequest body && groups.of(request.shard()) == null) {
+      Group stored = groups.stored(request.shard()); // this node has restarted without a quorum
+      return stored == null
+          ? CompletableFuture.completedFuture(ABSENT)
+          : images.respond(stored, body);
+    }
     Group group = groups.of(request.shard());
     if (group == null
         || !(needsKeys(request.body())

@@ -45,7 +45,7 @@ public final class StandbyFollower {
       "the other site is not known; give all nodes of this cluster standby.peer or standby.from";
 
   private static final String FORKED =
-      "the primary has lost writes that only this cluster has; keep them by kvcli standby promote --force, or take a backup here and run kvcli standby follow --discard";
+      "the primary has lost writes that only this cluster has; keep them by kvcli standby promote --force, or take a backup here (kvcli backup --stale) and run kvcli standby follow --discard";
 
   private static final String PRIMARY_DEMOTED =
       "the primary is demoted; promote this standby, or point it at the new primary and run kvcli standby follow --discard";

@@ -5,6 +5,7 @@ import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.kv.OrderedTransaction;
 import io.raftkv.application.api.kv.OrderedTxnReply;
 import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.port.log.ReadBarrier;
 import io.raftkv.application.txn.OrderedResults;
 import io.raftkv.application.txn.OrderedTxnValidator;
 import io.raftkv.domain.command.KeyAccess;
@@ -31,17 +32,18 @@ final class ReadOnlyTxn {
   static CompletableFuture<OrderedTxnReply> reply(
       ReplicatedStore store, StateMachine stateMachine, OrderedTransaction transaction) {
     TxnTree conditions = OrderedTxnValidator.tree(transaction);
-    return store
-        .whenReadable(transaction.isStale() ? ReadConsistency.STALE : ReadConsistency.LINEARIZABLE)
-        .thenCompose(
-            reached ->
-                reached.refusal() == null
-                    ? OrderedResults.collect(
-                        most ->
-                            read(stateMachine, transaction, conditions, most, store.responseKeys()),
-                        store.pool())
-                    : CompletableFuture.completedFuture(
-                        new OrderedTxnReply.Failed(new WriteReply.Refused(reached.refusal()))));
+    CompletableFuture<ReadBarrier.Reached> barrier =
+        transaction.isStale()
+            ? store.whenReadable(ReadConsistency.STALE)
+            : store.whenReadable(ReadConsistency.LINEARIZABLE).thenApply(store::atPrimary);
+    return barrier.thenCompose(
+        reached ->
+            reached.refusal() == null
+                ? OrderedResults.collect(
+                    most -> read(stateMachine, transaction, conditions, most, store.responseKeys()),
+                    store.pool())
+                : CompletableFuture.completedFuture(
+                    new OrderedTxnReply.Failed(new WriteReply.Refused(reached.refusal()))));
   }
 
   /** Returns whether the group serves all keys of the transaction, and none has an intent. */

@@ -334,19 +334,36 @@ public final class ReplicatedStore implements KeyValueStore {
     return applied;
   }
 
-  /** Works as {@link #whenReadable}, and also waits for transactions over several shards. */
+  /**
+   * Returns the result of a barrier, or a refusal if the state is not that of the primary. A
+   * follower may learn of its cluster's demotion only at the barrier.
+   */
+  ReadBarrier.Reached atPrimary(ReadBarrier.Reached reached) {
+    return reached.refusal() == null && stateMachine.role().refusesWrites()
+        ? new ReadBarrier.Reached(Refusal.NOT_PRIMARY)
+        : reached;
+  }
+
+  /**
+   * Works as {@link #whenReadable} for the present keys of the ranges, and also waits for
+   * transactions over several shards. A read without ranges only asks for the revision, as the
+   * change log of a demoted cluster does.
+   */
   private CompletableFuture<ReadBarrier.Reached> whenIntentsResolved(
       ReadConsistency consistency, List<KeyRange> ranges) {
     CompletableFuture<ReadBarrier.Reached> barrier = whenReadable(consistency);
-    return consistency == ReadConsistency.STALE
-        ? barrier
-        : barrier.thenCompose(
-            reached ->
-                reached.refusal() != null || stateMachine.ownership().intents().isQuiet()
-                    ? barrier
-                    : new IntentWait(
-                            stateMachine, ranges, groupCommit.deadline(), environment.scheduler())
-                        .begin());
+    if (consistency == ReadConsistency.STALE) {
+      return barrier;
+    }
+    return barrier.thenCompose(
+        passed -> {
+          ReadBarrier.Reached reached = ranges.isEmpty() ? passed : atPrimary(passed);
+          return reached.refusal() != null || stateMachine.ownership().intents().isQuiet()
+              ? CompletableFuture.completedFuture(reached)
+              : new IntentWait(
+                      stateMachine, ranges, groupCommit.deadline(), environment.scheduler())
+                  .begin();
+        });
   }
 
   @Override

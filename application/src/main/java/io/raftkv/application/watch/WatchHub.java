@@ -166,7 +166,12 @@ public final class WatchHub implements PermittedWatches {
                     // Clients may write before the thread of the watches has time for this one.
                     subscription.openedAt(stateMachine.view().revision());
                     Refusal refusal = error == null ? reached.refusal() : Refusal.NO_LEADER;
-                    if (refusal == null && startsTooLate(query)) {
+                    if (refusal == null
+                        && startsTooLate(query)
+                        && stateMachine.role().refusesWrites()) {
+                      begin(
+                          subscription, Refusal.NOT_PRIMARY); // the primary may have that revision
+                    } else if (refusal == null && startsTooLate(query)) {
                       var lost = new WatchSignal.Compacted(query.startRevision(), nextRevision());
                       execute(() -> loop.end(subscription, lost));
                     } else {

@@ -460,6 +460,7 @@ final class WatchLoop {
     switch (watch.permit.authorize(watch.query.range())) {
       case WatchPermit.Verdict.Denied(var why) -> end(watch, new WatchSignal.Denied(why));
       case WatchPermit.Verdict.Expired _ -> end(watch, new WatchSignal.TokenExpired());
+      case WatchPermit.Verdict.Refused(var why) -> end(watch, new WatchSignal.Refused(why));
       case WatchPermit.Verdict.Visible(List<KeyRange> ranges) -> {
         synced.setRanges(watch, ranges);
         return true;

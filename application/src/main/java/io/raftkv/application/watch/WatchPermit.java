@@ -1,5 +1,6 @@
 package io.raftkv.application.watch;
 
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.fairness.ClientId;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.key.KeyRange;
@@ -62,5 +63,8 @@ public interface WatchPermit {
 
     /** The caller's credential has expired. */
     record Expired() implements Verdict {}
+
+    /** The node does not serve the watch, and another one may. */
+    record Refused(Refusal why) implements Verdict {}
   }
 }

@@ -72,6 +72,16 @@ final class UnappliedAuthTest {
   }
 
   @Test
+  void aStaleBackupNeedsALogWhoseRestChangesNoAccess() {
+    Command revocation = new Command.ChangeAccess(new AccessChange.DeleteKey(new UUID(1, 1)));
+    Command write = new Command.Expire(List.of());
+    assertTrue(of(true, write).isUnchanged().join());
+    assertFalse(of(true, revocation).isUnchanged().join());
+    isReadable = false;
+    assertFalse(of(true, write).isUnchanged().join());
+  }
+
+  @Test
   void onlyAFailedScanIsRepeated() {
     UnappliedAuth auth = of(true, OFF);
     isReadable = false;

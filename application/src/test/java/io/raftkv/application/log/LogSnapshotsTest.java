@@ -10,6 +10,7 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.BackupReply;
 import io.raftkv.application.api.admin.Snapshot;
 import io.raftkv.application.api.admin.SnapshotReply;
+import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.port.log.ReadBarrier;
 import java.io.ByteArrayInputStream;
 import java.io.FileNotFoundException;
@@ -39,7 +40,7 @@ final class LogSnapshotsTest {
   }
 
   private BackupReply backup() {
-    return snapshots.backup(Runnable::run).join();
+    return snapshots.backup(Runnable::run, ReadConsistency.LINEARIZABLE).join();
   }
 
   @Test
@@ -52,7 +53,8 @@ final class LogSnapshotsTest {
   @Test
   void opensABackupOnTheGivenExecutor() throws IOException {
     log.snapshots.add(taken(7, bytes()));
-    CompletableFuture<BackupReply> reply = snapshots.backup(files::add);
+    CompletableFuture<BackupReply> reply =
+        snapshots.backup(files::add, ReadConsistency.LINEARIZABLE);
     assertEquals(false, reply.isDone());
     files.removeFirst().run();
     BackupReply.Opened opened = assertInstanceOf(BackupReply.Opened.class, reply.join());
@@ -61,14 +63,17 @@ final class LogSnapshotsTest {
   }
 
   @Test
-  void aBackupWithoutAQuorumSaysSo() {
+  void aBackupWithoutAQuorumNeedsAFlagAndSaysSo() {
     LogSnapshots cutOff =
         new LogSnapshots(
             log,
             () -> CompletableFuture.completedFuture(new ReadBarrier.Reached(Refusal.NO_LEADER)));
     log.snapshots.add(taken(7, bytes()));
     log.snapshots.add(taken(7, bytes()));
-    BackupReply reply = cutOff.backup(Runnable::run).join();
+    assertEquals(
+        new BackupReply.Refused(Refusal.NO_LEADER),
+        cutOff.backup(Runnable::run, ReadConsistency.LINEARIZABLE).join());
+    BackupReply reply = cutOff.backup(Runnable::run, ReadConsistency.STALE).join();
     assertEquals(Refusal.NO_LEADER, assertInstanceOf(BackupReply.Opened.class, reply).doubt());
     assertNull(assertInstanceOf(BackupReply.Opened.class, backup()).doubt());
   }

@@ -10,6 +10,7 @@ import io.raftkv.application.archive.ArchiveSource;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.MasterKeys;
 import io.raftkv.application.port.changelog.ChangeSource;
+import io.raftkv.bootstrap.config.EncryptionSettings;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,16 +27,19 @@ public final class ArchiveSources {
    *
    * @param identities the secret keys of age; null if there are none
    * @param masters the master keys; null if there are none
+   * @param needsPlainFiles whether encrypted files are refused, since this node would store their
+   *     data in plain text
    */
   public static ChangeSource open(
       BackupLocation location,
       S3Access access,
       @Nullable AgeIdentities identities,
-      @Nullable MasterKeys masters) {
+      @Nullable MasterKeys masters,
+      boolean needsPlainFiles) {
     return new ArchiveSource(
         location.open(access),
         new ChangeLogCodec(),
-        (stored, name) -> decrypt(stored, name, identities, masters),
+        (stored, name) -> decrypt(stored, name, identities, masters, needsPlainFiles),
         SnapshotContents::load,
         System::nanoTime,
         () -> location instanceof BackupLocation.Folder(Path path) && Files.notExists(path));
@@ -45,7 +49,8 @@ public final class ArchiveSources {
       InputStream stored,
       String name,
       @Nullable AgeIdentities identities,
-      @Nullable MasterKeys masters)
+      @Nullable MasterKeys masters,
+      boolean needsPlainFiles)
       throws IOException {
     BufferedInputStream in = new BufferedInputStream(stored);
     in.mark(AgeIdentities.MARK_BYTES);
@@ -58,6 +63,9 @@ public final class ArchiveSources {
       if (identities == null) {
         throw new IOException(
             name + " is encrypted by age, and the standby has no file with the secret key");
+      }
+      if (needsPlainFiles) {
+        throw new IOException(name + " is encrypted, but " + EncryptionSettings.PLAIN_STANDBY);
       }
       return identities.decrypt(in, name);
     } catch (MalformedBytesException e) {

@@ -10,6 +10,7 @@ import io.raftkv.application.api.admin.Shards;
 import io.raftkv.application.api.admin.Snapshots;
 import io.raftkv.application.clock.StoreClock;
 import io.raftkv.application.cluster.ClusterState;
+import io.raftkv.application.cluster.GatedWatches;
 import io.raftkv.application.cluster.WriteGate;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.log.ReadGate;
@@ -123,9 +124,11 @@ public interface CoreModule {
   @Provides
   static PermittedWatches watches(
       NodeOptions options, Group first, ReplicaHost host, NodeThreads threads) {
-    return options.hasPeers()
-        ? new ShardedWatches(host, threads.watching(), options.fetchBytes())
-        : first.watches();
+    return new GatedWatches(
+        options.hasPeers()
+            ? new ShardedWatches(host, threads.watching(), options.fetchBytes())
+            : first.watches(),
+        host.cluster());
   }
 
   @Provides

@@ -19,8 +19,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.HexFormat;
-import org.apache.logging.log4j.LogManager;
-import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
 /** The cluster of the other site, through its routes below {@code /admin/standby}. */
@@ -28,7 +26,9 @@ public final class HttpChangeSource implements ChangeSource {
   /** A node is silent while it writes its backup. */
   private static final Duration BASE_SILENCE = Duration.ofMinutes(5);
 
-  private static final Logger LOG = LogManager.getLogger(HttpChangeSource.class);
+  /** The time after which a plain primary is asked again, since it may have got a master key. */
+  private static final Duration PLAIN_FOR = Duration.ofSeconds(10);
+
   private static final HexFormat HEX = HexFormat.of();
 
   private final ChangeCodec codec = new ChangeLogCodec();
@@ -36,17 +36,17 @@ public final class HttpChangeSource implements ChangeSource {
   private final PeerSite anonymous;
   private final Duration silence;
 
-  /** Whether this node stores plain data, and has not warned that the other site does not. */
-  private volatile boolean comparesEncryption;
+  private final boolean needsPlainPrimary;
+  private volatile long plainUntilNanos = System.nanoTime();
 
   /**
    * Creates the source.
    *
    * @param silence the time after which a silent node is left for the next one
-   * @param encrypts whether this node encrypts its files
+   * @param needsPlainPrimary whether this node refuses the data of a site that encrypts its files
    */
-  public HttpChangeSource(PeerSite site, Duration silence, boolean encrypts) {
-    this.comparesEncryption = !encrypts;
+  public HttpChangeSource(PeerSite site, Duration silence, boolean needsPlainPrimary) {
+    this.needsPlainPrimary = needsPlainPrimary;
     this.site = site;
     this.anonymous = site.withoutApiKey();
     this.silence = silence;
@@ -73,12 +73,7 @@ public final class HttpChangeSource implements ChangeSource {
 
   @Override
   public Backup base(long storeId) throws IOException {
-    if (comparesEncryption && otherSiteEncrypts()) {
-      comparesEncryption = false;
-      LOG.warn(
-          "the other site encrypts its files, but this site stores its copy in plain text; set"
-              + " encryption.key on the nodes of this site, too");
-    }
+    checkEncryption();
     return site.call(
         "/admin/standby/base",
         null,
@@ -89,18 +84,22 @@ public final class HttpChangeSource implements ChangeSource {
         });
   }
 
-  private boolean otherSiteEncrypts() {
-    try {
-      return site.call("/cluster/nodes", null, silence, MemberSettingsQuery::read).values().stream()
-          .anyMatch(
-              settings -> !settings.getOrDefault(EncryptionSettings.KEY.name(), "").isEmpty());
-    } catch (IOException _) {
-      return false; // the request for the copy reports the failure, and the next copy asks again
+  private void checkEncryption() throws IOException {
+    if (!needsPlainPrimary || System.nanoTime() - plainUntilNanos < 0) {
+      return;
     }
+    if (site.call("/cluster/nodes", null, silence, MemberSettingsQuery::read).values().stream()
+        .anyMatch(
+            settings -> !settings.getOrDefault(EncryptionSettings.KEY.name(), "").isEmpty())) {
+      throw new IOException(
+          "the other site encrypts its files, but " + EncryptionSettings.PLAIN_STANDBY);
+    }
+    plainUntilNanos = System.nanoTime() + PLAIN_FOR.toNanos();
   }
 
   @Override
   public ChangeLog.Reply read(long storeId, ChangePosition after) throws IOException {
+    checkEncryption();
     try {
       return site.call(
           "/admin/standby/changes?store=" + HEX.toHexDigits(storeId),

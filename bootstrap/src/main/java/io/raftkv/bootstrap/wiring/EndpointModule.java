@@ -10,6 +10,8 @@ import io.raftkv.adapters.grpc.server.GrpcOptions;
 import io.raftkv.adapters.http.options.EdgeOptions;
 import io.raftkv.adapters.http.options.HttpOptions;
 import io.raftkv.adapters.raft.network.PeerDebugTransport;
+import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.cipher.EncryptedDownloads;
 import io.raftkv.application.admission.AdmissionControl;
 import io.raftkv.application.admission.ClusterLoad;
 import io.raftkv.application.admission.ClusterTokens;
@@ -85,6 +87,7 @@ interface EndpointModule {
       Accounts accounts,
       Roles roles,
       Snapshots snapshots,
+      DataKeys keys,
       NodeValues values,
       Backups backups,
       DebugArchives debugArchives,
@@ -104,6 +107,7 @@ interface EndpointModule {
         accounts,
         roles,
         snapshots,
+        new EncryptedDownloads(keys),
         values,
         backups,
         debugArchives,

@@ -81,7 +81,8 @@ interface SitesModule {
               from.get(),
               StandbySettings.access(configuration),
               StandbySettings.identities(configuration),
-              EncryptionSettings.masterKeys(configuration, System.getenv()));
+              EncryptionSettings.masterKeys(configuration, System.getenv()),
+              EncryptionSettings.isPlainByDefault(configuration));
       source = source == null ? archive : new ArchiveWithPeer(archive, source);
     }
     return Optional.ofNullable(source);
@@ -98,6 +99,6 @@ interface SitesModule {
             configuration.value(StandbySettings.API_KEY),
             () -> StandbyTls.sockets(configuration)),
         PEER_SILENCE,
-        EncryptionSettings.isEnabled(configuration));
+        EncryptionSettings.isPlainByDefault(configuration));
   }
 }

@@ -15,6 +15,7 @@ final class ArchiveSourcesTest {
   void aFolderThatDoesNotExistYetHasNoOtherSite(@TempDir Path folder) throws IOException {
     BackupLocation missing = new BackupLocation.Folder(folder.resolve("west"));
     assertNull(
-        ArchiveSources.open(missing, S3Access.of("", "", Optional.empty()), null, null).report(1));
+        ArchiveSources.open(missing, S3Access.of("", "", Optional.empty()), null, null, false)
+            .report(1));
   }
 }

@@ -13,7 +13,6 @@ import io.raftkv.application.port.changelog.ChangeSource.Demotion;
 import io.raftkv.domain.changelog.ChangeBatch;
 import io.raftkv.domain.changelog.ChangeCursor;
 import io.raftkv.domain.changelog.ChangePosition;
-import io.raftkv.testkit.LogLines;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -25,10 +24,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.apache.logging.log4j.Level;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -86,21 +85,20 @@ final class HttpChangeSourceTest {
 
   private static HttpChangeSource source(String... urls) {
     return new HttpChangeSource(
-        new PeerSite(List.of(urls), "key", Assertions::fail), Duration.ofSeconds(2), true);
+        new PeerSite(List.of(urls), "key", Assertions::fail), Duration.ofSeconds(2), false);
   }
 
   @ParameterizedTest
-  @CsvSource({"file:key, false, 1", "file:key, true, 0", "'', false, 0"})
-  void aPlainCopyOfAnEncryptedSiteGetsOneWarning(String otherKey, boolean encrypts, int warnings)
+  @CsvSource({"file:key, true, true", "file:key, false, false", "'', true, false"})
+  void aPlainCopyOfAnEncryptedSiteIsRefused(String otherKey, boolean needsPlain, boolean isRefused)
       throws IOException {
     String members =
         "{\"nodes\":[{\"id\":\"e\",\"settings\":{\"encryption.key\":\"" + otherKey + "\"}}]}";
     PeerSite site = new PeerSite(List.of(node("200 OK", members, 0)), "", Assertions::fail);
-    HttpChangeSource source = new HttpChangeSource(site, Duration.ofSeconds(20), encrypts);
-    try (LogLines log = new LogLines(Level.WARN, HttpChangeSource.class.getName())) {
-      assertThrows(IOException.class, () -> source.base(7)); // the node has only one response
-      assertThrows(IOException.class, () -> source.base(7));
-      assertEquals(warnings, log.lines().size(), log.lines()::toString);
+    HttpChangeSource source = new HttpChangeSource(site, Duration.ofSeconds(20), needsPlain);
+    for (Executable call : List.<Executable>of(() -> source.base(7), () -> source.read(7, AT))) {
+      String why = assertThrows(IOException.class, call).toString(); // the node has one response
+      assertEquals(isRefused, why.contains("encryption.enabled: false"), why);
     }
   }
 
@@ -127,7 +125,7 @@ final class HttpChangeSourceTest {
   @Test
   void aKeyThatNoHeaderCanCarryIsNotShown() throws IOException {
     PeerSite site = new PeerSite(List.of(node("200 OK", "", 0)), "secret\nkey", Assertions::fail);
-    HttpChangeSource source = new HttpChangeSource(site, Duration.ofSeconds(2), true);
+    HttpChangeSource source = new HttpChangeSource(site, Duration.ofSeconds(2), false);
     assertFalse(
         assertThrows(IOException.class, () -> source.read(7, AT)).toString().contains("secret"));
     assertEquals(0, requests.get());

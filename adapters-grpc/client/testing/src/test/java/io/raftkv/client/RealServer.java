@@ -9,6 +9,7 @@ import io.raftkv.application.admission.ServerTls;
 import io.raftkv.application.admission.SlowRequests;
 import io.raftkv.application.admission.UseCases;
 import io.raftkv.application.api.Deadlines;
+import io.raftkv.application.api.admin.BackupEncryption;
 import io.raftkv.application.api.admin.Backups;
 import io.raftkv.application.api.admin.NodeStatus;
 import io.raftkv.application.api.admin.NodeStatusProvider;
@@ -99,6 +100,7 @@ final class RealServer implements AutoCloseable {
         access.accounts(),
         access.roles(),
         new LogSnapshots(log, ReadBarrier.ALONE),
+        BackupEncryption.NONE,
         StoredValues.NONE,
         Backups.NONE,
         _ -> new CompletableFuture<>(),

@@ -5,9 +5,11 @@ import io.raftkv.application.admission.Admission;
 import io.raftkv.application.admission.AdmissionControl;
 import io.raftkv.application.admission.ClusterTokens;
 import io.raftkv.application.api.Caller;
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster.JoinRequest;
 import io.raftkv.application.api.auth.Credentials;
 import io.raftkv.application.problem.Problem;
+import io.raftkv.application.problem.Problems;
 import io.raftkv.application.problem.Remedy;
 import io.raftkv.domain.access.Action;
 import io.undertow.util.HeaderValues;
@@ -74,6 +76,11 @@ public final class AuthHandler {
       next.run();
       return;
     }
+    if (rule == Rule.BACKUP && call.query().text("consistency").equals("stale")) {
+      proceed(
+          call, used.admitEvenIfStale(credentials(call), call.origin(), action, call.name()), next);
+      return;
+    }
     Admission newcomer = rule == Rule.JOIN ? newcomer(used, call, action) : null;
     proceed(
         call,
@@ -120,6 +127,11 @@ public final class AuthHandler {
 
   private static RequestException error(HttpCall call, Problem why) {
     Route.Entry entry = call.route().entry(call.exchange().getRequestMethod());
+    if (entry != null
+        && entry.rule() == Rule.BACKUP
+        && why.equals(Problems.of(Refusal.NO_LEADER))) {
+      return RequestException.of(Problems.noBackup(Refusal.NO_LEADER));
+    }
     return why.remedy() == Remedy.AUTHENTICATE && entry != null && entry.rule() == Rule.JOIN
         ? unknownNewcomer(why.message(), !call.options().clusterTokens().isEmpty())
         : RequestException.of(why);

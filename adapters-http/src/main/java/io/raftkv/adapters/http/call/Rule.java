@@ -18,6 +18,8 @@ public enum Rule {
   MANAGE_ACCESS(Action.MANAGE_ACCESS),
   MANAGE_CLUSTER(Action.MANAGE_CLUSTER),
   COPY_STATE(Action.COPY_STATE),
+  /** As {@link #COPY_STATE}, but with {@code consistency=stale} the check needs no quorum. */
+  BACKUP(Action.COPY_STATE),
   READ_CHANGES(Action.READ_CHANGES),
   DEBUG(Action.DEBUG),
   COMPACT(Action.COMPACT),

@@ -7,6 +7,7 @@ import io.raftkv.adapters.http.console.ConsoleRoutes;
 import io.raftkv.adapters.http.message.ValueEncoding;
 import io.raftkv.adapters.http.options.HttpOptions;
 import io.raftkv.adapters.http.routes.admin.AdminRoutes;
+import io.raftkv.adapters.http.routes.admin.BackupRoute;
 import io.raftkv.adapters.http.routes.admin.ClusterChangeRoutes;
 import io.raftkv.adapters.http.routes.admin.ClusterRoutes;
 import io.raftkv.adapters.http.routes.admin.NodeRoutes;
@@ -60,8 +61,11 @@ public final class AllRoutes {
     if (options.edge().console()) {
       addConsole(routes, new ConsoleRoutes());
     }
-    addAdmin(routes, new AdminRoutes(useCases.snapshots(), useCases.storedValues()));
-    addStoredBackups(routes, new StoredBackupRoutes(useCases.backups()));
+    addAdmin(
+        routes,
+        new AdminRoutes(useCases.snapshots(), useCases.storedValues()),
+        new BackupRoute(useCases));
+    addStoredBackups(routes, new StoredBackupRoutes(useCases.backups(), useCases.standby()));
     new DebugRoute(useCases).addTo(routes);
     addCluster(routes, useCases.cluster(), useCases.node());
     new TopRoute(useCases.load()).addTo(routes);
@@ -303,10 +307,11 @@ public final class AllRoutes {
                 Methods.POST,
                 Rule.COPY_STATE,
                 "store a backup in the place for backups now",
-                backups::take));
+                backups::take,
+                "consistency"));
   }
 
-  private static void addAdmin(Routes routes, AdminRoutes admin) {
+  private static void addAdmin(Routes routes, AdminRoutes admin, BackupRoute backup) {
     routes
         .add(
             Route.at("/admin/snapshot")
@@ -317,9 +322,11 @@ public final class AllRoutes {
                 .longLived()
                 .on(
                     Methods.GET,
-                    Rule.COPY_STATE,
+                    Rule.BACKUP,
                     "download a backup of the current state",
-                    admin::backup))
+                    backup::get,
+                    "consistency",
+                    "plain"))
         .add(
             Route.at("/admin/compact")
                 .on(

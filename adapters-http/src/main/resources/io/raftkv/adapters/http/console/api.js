@@ -9,12 +9,18 @@ const ROOT = new URL('../', import.meta.url);
 const PATIENCE_MILLIS = 20_000;
 const KEY_PARAMETERS = ['key', 'prefix', 'start', 'end'];
 
+/** The reads that a standby serves if they ask for stale keys. */
+const MAY_BE_STALE = ['keys', 'keys/{key}', 'history/{key}', 'changes', 'usage'];
+
 /** The longest URL that every node takes. */
 const URL_CHARS_MAX = 14_000;
 
 let credential = {};
 let refused = () => false;
 let heard = () => {};
+/** @type {(isSo: boolean, showsStale: boolean) => void} */
+let metStandby = () => {};
+let acceptsStale = false;
 
 /** An error response, or a failure to reach the server. The message is for people. */
 export class Refused extends Error {
@@ -32,12 +38,19 @@ export function present(headers) {
 }
 
 /**
- * Registers two callbacks. signedOut is called when the server refuses a credential, and returns
+ * Registers three callbacks. signedOut is called when the server refuses a credential, and returns
  * whether this ends a session. reachable is told after each request whether the server answers.
+ * standby is told after each read of keys whether the cluster has refused it as a standby.
  */
-export function whenever({ signedOut, reachable }) {
+export function whenever({ signedOut, reachable, standby }) {
   refused = signedOut;
   heard = reachable;
+  metStandby = standby;
+}
+
+/** Lets later reads ask for stale keys if a standby refuses them. */
+export function acceptStale() {
+  acceptsStale = true;
 }
 
 /** Returns whether a name can be a segment of a path. Browsers remove . and .. there. */
@@ -94,10 +107,17 @@ export async function ask(method, path, { key = '', query = {}, headers = {}, bo
     throw new Refused(0, 'unreachable', 'The server does not answer. It may be starting, or the way to it is cut.');
   }
   heard(true);
+  const mayBeStale = method === 'GET' && MAY_BE_STALE.includes(path) && !('consistency' in query);
+  const told = response.ok ? {} : await response.json().catch(() => ({}));
+  if (mayBeStale) {
+    metStandby(told.code === 'standby', acceptsStale);
+  }
   if (response.ok) {
     return response;
   }
-  const told = await response.json().catch(() => ({}));
+  if (mayBeStale && told.code === 'standby' && acceptsStale) {
+    return ask(method, path, { key, query: { ...query, consistency: 'stale' }, headers, signal, patient });
+  }
   const why = new Refused(response.status, told.code ?? '', sentence(told.error ?? response.statusText), told);
   if (response.status === 401 && shown && path !== 'auth/login' && refused()) {
     why.message = method === 'GET' ? 'Your session has ended.' : 'Your session had ended, so this was not done. Try again.';

@@ -2,7 +2,7 @@
 
 import { accessPage } from './access.js';
 import { accountPage } from './account.js';
-import { isLeft, whenever } from './api.js';
+import { acceptStale, isLeft, whenever } from './api.js';
 import { confirm, news, tell } from './dialogs.js';
 import { button, el, icon, linkTo, refill } from './dom.js';
 import { many } from './format.js';
@@ -56,6 +56,7 @@ const menu = el('nav', { 'aria-label': 'Pages' },
   MENU.map(([page, words]) => el('a', { href: linkTo(page), 'data-page': page }, icon(page), words)));
 const whose = el('div', { class: 'whose' });
 const lost = el('p', { class: 'lost', role: 'status' });
+const stale = el('p', { class: 'lost', role: 'status' });
 
 let leave = new AbortController();
 
@@ -84,7 +85,7 @@ function shell() {
       el('a', { class: 'brand', href: linkTo('overview') },
         el('img', { src: 'ui/icon.svg', alt: '', width: 24, height: 24 }), 'RaftKV'),
       menu, whose),
-    lost, main, news);
+    el('div', { class: 'banners' }, lost, stale), main, news);
 }
 
 /** Opens the page in the address, or restores the address if the user wants to stay. */
@@ -216,6 +217,14 @@ whenever({
   },
   reachable(isSo) {
     refill(lost, isSo ? null : 'The server does not answer. What you see may be old; asking again…');
+  },
+  standby(isSo, showsStale) {
+    const show = () => {
+      acceptStale();
+      move();
+    };
+    refill(stale, isSo && 'This cluster is a standby, or demoted. Its keys may be old. ',
+      isSo && !showsStale && button('Show them anyway', show));
   },
 });
 

@@ -78,7 +78,8 @@ public final class ReadIndexBarrier implements ReadBarrier {
 
   /**
    * Whether a read has passed since the start. Until then the state may lack what the node showed
-   * before: the node stores no commit index, and may have acknowledged entries that it never got.
+   * before: the node waits for a leader's commit index, and may have acknowledged entries that it
+   * never got.
    */
   private volatile boolean caughtUp;
 
@@ -187,6 +188,21 @@ public final class ReadIndexBarrier implements ReadBarrier {
     Waiter waiter = new Waiter();
     awaitApplied(List.of(waiter), index);
     return waiter.reached();
+  }
+
+  @Override
+  public CompletableFuture<Reached> reachCommitted() {
+    if (caughtUp) {
+      return FRESH;
+    }
+    Replica replica = current.get();
+    if (replica == null) {
+      return CompletableFuture.completedFuture(new Reached(Refusal.RECOVERING));
+    }
+    return CompletableFuture.supplyAsync(
+            replica::restoreCommitIndex, task -> threads.afterAtDisk(Duration.ZERO, task))
+        .thenCompose(index -> timeouts.limit(applied.reached(index), timeout))
+        .handle((_, error) -> new Reached(error == null ? null : Refusal.RECOVERING));
   }
 
   /** Sends requests as long as reads wait. It is a loop because a response may be there at once. */

@@ -13,6 +13,10 @@ import org.apache.logging.log4j.Logger;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.Commits;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet;
 
@@ -76,6 +80,22 @@ final class CommitTracker implements LeaderCheck {
         LOG.debug("the committed entries cannot be noted", e);
       }
     }
+  }
+
+  /**
+   * Raises the commit index of Ratis to the last stored committed entry that the log has, and
+   * returns the commit index. The replica is then where it was before its restart.
+   */
+  long restoreCommitIndex(RaftServer.Division division) {
+    RaftLog log = division.getRaftLog();
+    for (CommittedTerms.Range range : mark.committed().ranges().reversed()) {
+      long last = Math.min(range.last(), log.getFlushIndex()); // the log may have lost its end
+      if (last >= range.first()
+          && Commits.commit(division, TermIndex.valueOf(range.term(), last))) {
+        break;
+      }
+    }
+    return log.getLastCommittedIndex();
   }
 
   /** Returns this node's terms as fields for a request. A snapshot would not show them. */

@@ -434,6 +434,17 @@ public final class Replica implements Closeable {
     }
   }
 
+  /**
+   * Lets Ratis apply the entries that this node knew to be committed before its start, and returns
+   * the last of them. May wait for the disk.
+   */
+  public long restoreCommitIndex() {
+    RaftServer.Division open = division;
+    return open == null
+        ? RaftLog.INVALID_LOG_INDEX
+        : stateMachine.commits().restoreCommitIndex(open);
+  }
+
   /** Frees the cached entries of a shard that has used none since the last call. */
   public void emptyIdleCache() {
     stateMachine.emptyIdleCache();

@@ -27,6 +27,11 @@ final class EncryptedChunks {
     this.firstOffset = header.end();
   }
 
+  /** Returns the size of the chunks for so many plain bytes. The last chunk is never full. */
+  static long storedBytes(long plainBytes) {
+    return plainBytes + (plainBytes / PLAIN_BYTES + 1) * Gcm.TAG_BYTES;
+  }
+
   private byte[] nonce(boolean last) {
     return ByteBuffer.allocate(Gcm.NONCE_BYTES).putLong(number).putInt(last ? 1 : 0).array();
   }
@@ -72,6 +77,11 @@ final class EncryptedChunks {
       number++; // before a write can fail, so that no nonce is used twice
       plain.clear();
       out.write(stored.array(), 0, stored.position());
+    }
+
+    @Override
+    public void flush() throws IOException {
+      out.flush(); // an unfinished chunk stays here
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.raftkv.application.api.admin;
 
+import io.raftkv.application.api.kv.ReadConsistency;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -15,11 +16,12 @@ public interface Snapshots {
 
   /**
    * Takes a snapshot as {@link #take} does, and opens it for a copy outside of the node. The
-   * snapshot holds everything that was acknowledged before the call. Only without a quorum it may
-   * lack some of that, and the reply says so.
+   * snapshot holds everything that was acknowledged before the call.
    *
    * @param files the executor that opens the file, which may block. With shards it also writes the
    *     file
+   * @param least {@code STALE} also takes a backup without a quorum. That backup has every write
+   *     that this node knows to be committed, and the reply has a doubt
    */
-  CompletableFuture<BackupReply> backup(Executor files);
+  CompletableFuture<BackupReply> backup(Executor files, ReadConsistency least);
 }

@@ -36,6 +36,15 @@ public interface AccessControl {
   AuthReply authenticateFresh(Credentials credentials, Origin origin);
 
   /**
+   * Works as {@link #authenticateFresh}, but without a quorum it goes by the entries that this node
+   * knows to be committed. Like a stale read, it then misses a revocation that has not reached this
+   * node.
+   */
+  default AuthReply authenticateEvenIfStale(Credentials credentials, Origin origin) {
+    return authenticateFresh(credentials, origin);
+  }
+
+  /**
    * Authenticates a caller again once the request has arrived completely, which can be long after
    * the request began. The caller is rejected if its credentials were withdrawn or have expired
    * meanwhile. The call costs one comparison if nothing has changed. For actions of admins, the

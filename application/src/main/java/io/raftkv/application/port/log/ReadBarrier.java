@@ -35,6 +35,15 @@ public interface ReadBarrier {
   }
 
   /**
+   * Returns a future that completes once this node has applied every entry that it knows to be
+   * committed. This needs no quorum. After a start, a node otherwise applies no entry before it has
+   * a leader.
+   */
+  default CompletableFuture<Reached> reachCommitted() {
+    return ALONE.reach();
+  }
+
+  /**
    * Returns why even a stale read of the local state would be wrong, or null if it would not be.
    */
   default @Nullable Refusal unavailableReason() {

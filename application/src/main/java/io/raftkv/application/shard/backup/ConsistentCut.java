@@ -2,6 +2,7 @@ package io.raftkv.application.shard.backup;
 
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.group.Group;
 import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.application.shard.routing.LocalShard;
 import io.raftkv.application.shard.routing.ShardLocator;
@@ -32,6 +33,7 @@ final class ConsistentCut implements AutoCloseable {
   private final LocalReplicas groups;
   private final List<OwnedKeys> images = new ArrayList<>();
   private final Map<Long, OwnedKeys> byGroup = new TreeMap<>();
+  private final List<Shard> shards = new ArrayList<>();
   private @Nullable Refusal doubt;
 
   /** Says why this attempt gives no backup. */
@@ -54,10 +56,11 @@ final class ConsistentCut implements AutoCloseable {
 
   /**
    * Returns the state of the whole store, which can be read until this cut is closed. Unless there
-   * is a {@link #doubt}, it shows each transaction whole or not at all.
+   * is a {@link #doubt}, it shows each transaction whole or not at all. Call {@link #findShards}
+   * first.
    */
   MergedState take() throws Missed {
-    List<Shard> shards = shardsWithKeys();
+
     TxnPause txnPause = doubt == null ? new TxnPause(groups, shards) : null;
     StateImage first;
     boolean wasQuiet;
@@ -65,7 +68,7 @@ final class ConsistentCut implements AutoCloseable {
     Map<Long, Lease> ended = new ConcurrentHashMap<>();
     Runnable stopListening = groups.cluster().leases().onEnd(lease -> ended.put(lease.id(), lease));
     try {
-      first = pin(shards, txnPause == null ? ReadConsistency.STALE : ReadConsistency.LINEARIZABLE);
+      first = pin(txnPause == null ? ReadConsistency.STALE : ReadConsistency.LINEARIZABLE);
     } finally {
       stopListening.run();
       wasQuiet = txnPause == null || txnPause.end();
@@ -93,16 +96,24 @@ final class ConsistentCut implements AutoCloseable {
         : null;
   }
 
-  /** Returns the shards that serve keys, and notes whether all of them have a quorum. */
-  private List<Shard> shardsWithKeys() {
+  /** Finds the shards that serve keys, and returns the {@link #doubt}. */
+  @Nullable Refusal findShards() {
     doubt = groups.cluster().whenCurrent().join().refusal();
+    if (doubt != null) {
+      // After a restart, the newest shard map is in the log. A failure shows in the group's image.
+      var _ = groups.cluster().readGate().whenCommittedApplied().join();
+    }
     Map<Shard, CompletableFuture<ShardResponse.Ownership>> asked = new LinkedHashMap<>();
     for (Shard shard : groups.map().live()) {
-      if (shard.epoch() > 0) { // else its group has no keys, and may not even exist
+      if (shard.epoch() == 0) {
+        continue; // its group has no keys, and may not even exist
+      }
+      if (doubt != null && shard.stage() != Shard.Stage.FILLING) {
+        shards.add(shard); // its answer would change nothing, and may take a timeout
+      } else {
         asked.put(shard, ShardLocator.ownGroup(shard, groups).ownership(shard.range()));
       }
     }
-    List<Shard> shards = new ArrayList<>();
     asked.forEach(
         (shard, response) -> {
           ShardResponse.Ownership ownership = response.join();
@@ -111,11 +122,11 @@ final class ConsistentCut implements AutoCloseable {
             doubt = doubt == null ? ownership.refusal() : doubt;
           }
         });
-    return shards;
+    return doubt;
   }
 
   /** Takes all images. That of the first group comes last, so that no lease is too new for it. */
-  private StateImage pin(List<Shard> shards, ReadConsistency consistency) throws Missed {
+  private StateImage pin(ReadConsistency consistency) throws Missed {
     Map<Shard, CompletableFuture<@Nullable OwnedKeys>> asked = new LinkedHashMap<>();
     shards.forEach(shard -> asked.put(shard, pin(shard, consistency)));
     List<String> missing = new ArrayList<>();
@@ -143,10 +154,27 @@ final class ConsistentCut implements AutoCloseable {
   }
 
   private CompletableFuture<@Nullable OwnedKeys> pin(Shard shard, ReadConsistency consistency) {
-    return ShardLocator.ownGroup(shard, groups) instanceof LocalShard replica
-        ? PinnedImages.take(groups, replica.group(), consistency)
-            .<@Nullable OwnedKeys>thenApply(image -> image)
-        : RemoteImageReader.pin(groups, shard, consistency);
+    if (ShardLocator.ownGroup(shard, groups) instanceof LocalShard replica) {
+      return PinnedImages.take(groups, replica.group(), consistency)
+          .<@Nullable OwnedKeys>thenApply(image -> image);
+    }
+    CompletableFuture<@Nullable OwnedKeys> remote =
+        RemoteImageReader.pin(groups, shard, consistency);
+    Group own = consistency == ReadConsistency.STALE ? groups.stored(shard.id()) : null;
+    return own == null
+        ? remote
+        : remote.<@Nullable StateImage, @Nullable OwnedKeys>thenCombine(
+            PinnedImages.take(groups, own, consistency), ConsistentCut::newer);
+  }
+
+  /** Returns the image with more entries, and closes the other. */
+  private static @Nullable OwnedKeys newer(@Nullable OwnedKeys one, @Nullable OwnedKeys other) {
+    if (one == null || other == null) {
+      return one == null ? other : one;
+    }
+    boolean isNewer = one.index() > other.index();
+    (isNewer ? other : one).close();
+    return isNewer ? one : other;
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.raftkv.application.shard.backup;
 
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.group.Group;
+import io.raftkv.application.log.ReadGate;
 import io.raftkv.application.port.log.ReadBarrier;
 import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.application.shard.rpc.ImageRequest;
@@ -49,12 +50,11 @@ public final class PinnedImages {
   /** Takes an image of the keys that the group serves; null if the group cannot be read now. */
   static CompletableFuture<@Nullable StateImage> take(
       LocalReplicas groups, Group group, ReadConsistency consistency) {
-    // A backup without a quorum is marked as such, and saves whatever the node still has.
+    ReadGate gate = group.readGate();
     CompletableFuture<ReadBarrier.Reached> readable =
-        consistency == ReadConsistency.STALE
-            ? CompletableFuture.completedFuture(
-                new ReadBarrier.Reached(group.readGate().unavailableReason()))
-            : group.readGate().whenReadable(consistency);
+        consistency == ReadConsistency.STALE && gate.unavailableReason() == null
+            ? gate.whenCommittedApplied()
+            : gate.whenReadable(consistency);
     // The barrier may end on the apply thread, which must not wait for an image.
     return readable.<@Nullable StateImage>thenApplyAsync(
         reached -> reached.refusal() == null ? group.image().forOwnedKeys() : null,

@@ -5,6 +5,7 @@ import io.raftkv.application.api.admin.BackupReply;
 import io.raftkv.application.api.admin.Snapshot;
 import io.raftkv.application.api.admin.SnapshotReply;
 import io.raftkv.application.api.admin.Snapshots;
+import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.port.backup.StateExport;
 import io.raftkv.application.shard.routing.LocalReplicas;
@@ -70,11 +71,11 @@ public final class ShardedSnapshots implements Snapshots {
   }
 
   @Override
-  public CompletableFuture<BackupReply> backup(Executor files) {
+  public CompletableFuture<BackupReply> backup(Executor files, ReadConsistency least) {
     if (groups.cluster().role().is(StandbyState.Role.COPYING)) {
       return CompletableFuture.completedFuture(COPYING);
     }
-    return open(files)
+    return open(files, least)
         .thenApplyAsync(
             reply -> {
               if (reply instanceof BackupReply.Opened opened
@@ -108,21 +109,21 @@ public final class ShardedSnapshots implements Snapshots {
                 }));
   }
 
-  private CompletableFuture<BackupReply> open(Executor files) {
+  private CompletableFuture<BackupReply> open(Executor files, ReadConsistency least) {
     long epoch = groups.cluster().ownership().epoch();
     if (!hasAllKeysSince(epoch)) {
-      return CompletableFuture.supplyAsync(this::write, files);
+      return CompletableFuture.supplyAsync(() -> write(least), files);
     }
     return groups
         .first()
         .snapshots()
-        .backup(files)
+        .backup(files, least)
         .thenCompose(
             reply -> {
               if (reply instanceof BackupReply.Opened opened && !hasAllKeysSince(epoch)) {
                 discard(opened);
                 // This may be the thread of the snapshots, and the executor may run tasks in place.
-                return CompletableFuture.supplyAsync(this::write, threads);
+                return CompletableFuture.supplyAsync(() -> write(least), threads);
               }
               return CompletableFuture.completedFuture(reply);
             });
@@ -142,15 +143,20 @@ public final class ShardedSnapshots implements Snapshots {
     }
   }
 
-  private BackupReply write() {
+  private BackupReply write(ReadConsistency least) {
     long endNanos = 0;
     for (boolean isFirst = true; ; isFirst = false) {
       try (ConsistentCut cut = new ConsistentCut(groups)) {
-        return write(cut);
+        Refusal doubt = cut.findShards();
+        return doubt == null || least == ReadConsistency.STALE
+            ? write(cut)
+            : new BackupReply.Refused(doubt);
       } catch (ConsistentCut.Missed e) {
         endNanos = isFirst ? groups.nanoTime() + RETRY_TIMEOUT.toNanos() : endNanos;
         if (groups.nanoTime() - endNanos > 0) {
-          return new BackupReply.Failed(e.getMessage() + "; see kvcli shard list, and try again");
+          return new BackupReply.Failed(
+              e.getMessage()
+                  + "; see kvcli shard list, and try again, or stop the nodes and run raftkv recover --to-backup");
         }
       } catch (RejectedExecutionException stopping) {
         return new BackupReply.Refused(Refusal.SHUTTING_DOWN);

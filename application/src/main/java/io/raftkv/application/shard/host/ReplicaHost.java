@@ -126,6 +126,12 @@ public final class ReplicaHost implements LocalReplicas {
   }
 
   @Override
+  public @Nullable Group stored(long id) {
+    HostedReplica shard = shards.get(id);
+    return shard == null ? of(id) : shard.group();
+  }
+
+  @Override
   public ShardClient shardClient() {
     return shardClient;
   }

@@ -22,6 +22,12 @@ public interface LocalReplicas {
    */
   @Nullable Group of(long id);
 
+  /**
+   * Works as {@link #of}, but also before the first group has caught up. Only a backup without a
+   * quorum may use such a group.
+   */
+  @Nullable Group stored(long id);
+
   /** Returns whether this node has found the replicas on its disk since its start. */
   default boolean hasResumed() {
     return true;

@@ -42,6 +42,7 @@ final class WatchAuthFilter {
     switch (permit.authorize(range)) {
       case WatchPermit.Verdict.Denied(var why) -> end.accept(new WatchSignal.Denied(why));
       case WatchPermit.Verdict.Expired _ -> end.accept(new WatchSignal.TokenExpired());
+      case WatchPermit.Verdict.Refused(var why) -> end.accept(new WatchSignal.Refused(why));
       case WatchPermit.Verdict.Visible(var ranges) -> visible = KeyRanges.of(ranges);
     }
   }

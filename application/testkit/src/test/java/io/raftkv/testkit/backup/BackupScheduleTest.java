@@ -3,6 +3,7 @@ package io.raftkv.testkit.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.api.Refusal;
@@ -12,6 +13,7 @@ import io.raftkv.application.api.admin.ChangeLog;
 import io.raftkv.application.api.admin.Snapshot;
 import io.raftkv.application.api.admin.SnapshotReply;
 import io.raftkv.application.api.admin.Snapshots;
+import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.backup.BackupSchedule;
 import io.raftkv.application.backup.ForkCheck;
 import io.raftkv.application.backup.RetentionPolicy;
@@ -32,7 +34,6 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -90,12 +91,16 @@ final class BackupScheduleTest {
     }
 
     @Override
-    public CompletableFuture<BackupReply> backup(Executor files) {
-      revision += behind == null ? 1 : 0; // nothing is written without a quorum
+    public CompletableFuture<BackupReply> backup(Executor files, ReadConsistency least) {
+      assertEquals(ReadConsistency.LINEARIZABLE, least);
+      if (behind != null) {
+        return CompletableFuture.completedFuture(new BackupReply.Refused(behind));
+      }
+      revision++;
       InputStream contents = new ByteArrayInputStream(new byte[100]);
       return CompletableFuture.completedFuture(
           new BackupReply.Opened(
-              new Snapshot("s", revision, revision, 1, 100, () -> contents), contents, behind));
+              new Snapshot("s", revision, revision, 1, 100, () -> contents), contents, null));
     }
 
     @Override
@@ -201,7 +206,7 @@ final class BackupScheduleTest {
     Node node = new Node(backupStore, true);
     var withoutQuorum = node.schedule.takeNow();
     node.schedule.takeIfDue(false);
-    assertTrue(String.valueOf(withoutQuorum.join().failure()).contains("no leader"));
+    assertTrue(String.valueOf(withoutQuorum.join().failure()).contains("no quorum"));
     backupStore.broken(true);
     var broken = node.schedule.takeNow();
     pass(Duration.ofMinutes(1), node);
@@ -376,30 +381,22 @@ final class BackupScheduleTest {
     assertFalse(reported.toString().contains("spared"), reported.toString());
   }
 
-  /** The last backup may be hours old when the quorum is lost, and these writes are elsewhere. */
   @Test
-  void aNodeWithoutAQuorumTakesOneMarkedBackup() {
+  void aNodeWithoutAQuorumFailsAndKeepsTheEarlierBackups() {
     Node node = new Node(backupStore, true);
     pass(HOUR.multipliedBy(3), node);
     Set<String> before = backupStore.names();
     behind = Refusal.NO_LEADER;
     revision += 5;
     pass(Duration.ofMinutes(12), node);
-    assertEquals(before, backupStore.names(), "another node may have a quorum");
-    reported.clear();
+    assertNull(node.schedule.state().failure(), "no backup is due yet");
     pass(HOUR.multipliedBy(10), node, new Node(backupStore, false));
-    Set<String> added = new HashSet<>(backupStore.names());
-    assertTrue(added.removeAll(before));
-    assertEquals(1, added.size(), backupStore.names().toString());
-    String marked = added.iterator().next();
-    assertTrue(marked.endsWith("-noquorum.rkv"), marked);
-    assertEquals(4, backupStore.names().size(), "no other backup is removed for it");
-    assertTrue(
-        reported.stream().noneMatch(line -> line.startsWith("refused")), reported.toString());
+    assertEquals(before, backupStore.names());
+    assertTrue(String.valueOf(node.schedule.state().failure()).contains("kvcli backup --stale"));
     behind = null;
-    pass(HOUR.multipliedBy(4), node);
-    assertEquals(3, backupStore.names().size());
-    assertTrue(backupStore.names().stream().noneMatch(name -> name.contains("noquorum")));
+    pass(HOUR, node);
+    assertNull(node.schedule.state().failure());
+    assertFalse(before.containsAll(backupStore.names()));
   }
 
   @Test

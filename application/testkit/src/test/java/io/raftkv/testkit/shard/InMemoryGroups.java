@@ -233,6 +233,11 @@ public final class InMemoryGroups implements LocalReplicas, AutoCloseable {
   }
 
   @Override
+  public @Nullable Group stored(long id) {
+    return of(id);
+  }
+
+  @Override
   public ShardClient shardClient() {
     return shardClient;
   }

@@ -81,7 +81,9 @@ final class ShardBackupsTest extends ShardsTestCase {
           return new Snapshot("s", 1, 1, keys.size(), 1, InputStream::nullInputStream);
         };
     BackupReply reply =
-        new ShardedSnapshots(node, export, Thread::startVirtualThread).backup(Runnable::run).join();
+        new ShardedSnapshots(node, export, Thread::startVirtualThread)
+            .backup(Runnable::run, ReadConsistency.LINEARIZABLE)
+            .join();
     assertNull(assertInstanceOf(BackupReply.Opened.class, reply, reply.toString()).doubt());
     return written.getLast();
   }

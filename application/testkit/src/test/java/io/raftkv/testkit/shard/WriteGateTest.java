@@ -2,6 +2,7 @@ package io.raftkv.testkit.shard;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
@@ -11,9 +12,9 @@ import io.raftkv.application.api.kv.LeaseReply;
 import io.raftkv.application.api.kv.OrderedTransaction;
 import io.raftkv.application.api.kv.OrderedTransaction.Operation;
 import io.raftkv.application.api.kv.OrderedTxnReply;
+import io.raftkv.application.api.kv.PageQuery;
 import io.raftkv.application.api.kv.RangeDeletion;
 import io.raftkv.application.api.kv.ReadConsistency;
-import io.raftkv.application.api.kv.ReadReply;
 import io.raftkv.application.api.kv.Transaction;
 import io.raftkv.application.cluster.WriteGate;
 import io.raftkv.application.cluster.WriteHold;
@@ -86,7 +87,7 @@ final class WriteGateTest extends ShardsTestCase {
     return request.refusal(store.execute(request).join());
   }
 
-  private void assertOnlyReadsAndRetriesPass(Refusal why) {
+  private void assertOnlyStaleReadsAndRetriesPass(Refusal why) {
     int entries = groups.entries(0) + groups.entries(holder);
     assertRefused(
         why,
@@ -102,25 +103,57 @@ final class WriteGateTest extends ShardsTestCase {
 
     assertEquals(first, store.put(TIMED, DONE).join());
     var reads = txn(new Operation.Read(KeyRange.of(KEY), false, 1, false));
+    assertRefused(why, new KvRequest.OrderedTxn(reads, null));
+    var stale =
+        new OrderedTransaction(
+            reads.conditions(),
+            reads.then(),
+            reads.otherwise(),
+            reads.readBytes(),
+            reads.listMax(),
+            true);
     assertInstanceOf(
-        OrderedTxnReply.Done.class, store.execute(new KvRequest.OrderedTxn(reads, null)).join());
-    assertInstanceOf(
-        ReadReply.Found.class,
-        store
-            .execute(new KvRequest.Get(KEY, KvRequest.Get.NOW, ReadConsistency.LINEARIZABLE))
-            .join());
+        OrderedTxnReply.Done.class, store.execute(new KvRequest.OrderedTxn(stale, null)).join());
+    for (KvRequest.Read<?> read : staleReads()) {
+      assertNull(refusalOf(read), read::toString);
+      assertEquals(why, refusalOf(read.linearizable()), read::toString);
+    }
+    assertEquals(new LeaseReply.Failed<>(refused), store.leases().show(7, 0).join());
+    assertEquals(new LeaseReply.Failed<>(refused), store.leases().list(0, 1).join());
+  }
+
+  private static List<KvRequest.Read<?>> staleReads() {
+    List<KeyRange> keys = List.of(KeyRange.of(KEY));
+    return List.of(
+        new KvRequest.Get(KEY, KvRequest.Get.NOW, ReadConsistency.STALE),
+        new KvRequest.Scan(new PageQuery(keys, 0, false, 1, 1, ReadConsistency.STALE)),
+        new KvRequest.History(KEY, Long.MAX_VALUE, 1, ReadConsistency.STALE),
+        new KvRequest.ListSizes(keys, 1, ReadConsistency.STALE));
+  }
+
+  /** The gate of a follower lets a read pass until that follower has applied the demotion. */
+  @Test
+  void aDemotedGroupRefusesReadsThatHavePassedTheGate() {
+    var group = Objects.requireNonNull(groups.of(holder));
+    var _ = group.commit().submit(new Command.StandbyOp(new StandbyCommand.Demote(5))).join();
+    store = group.store();
+    for (KvRequest.Read<?> read : staleReads()) {
+      assertEquals(Refusal.NOT_PRIMARY, refusalOf(read.linearizable()), read::toString);
+    }
+    var reads = txn(new Operation.Read(KeyRange.of(KEY), false, 1, false));
+    assertRefused(Refusal.NOT_PRIMARY, new KvRequest.OrderedTxn(reads, null));
   }
 
   @Test
   void whileTheOtherSiteIsAsked() {
     groups.hold = new WriteHold(true, "wait");
-    assertOnlyReadsAndRetriesPass(Refusal.RECOVERING);
+    assertOnlyStaleReadsAndRetriesPass(Refusal.RECOVERING);
   }
 
   @Test
   void whileTheOtherSiteMayBeThePrimary() {
     groups.hold = new WriteHold(false, "choose");
-    assertOnlyReadsAndRetriesPass(Refusal.NOT_PRIMARY);
+    assertOnlyStaleReadsAndRetriesPass(Refusal.NOT_PRIMARY);
   }
 
   /** The demotion has not reached the shard, whose own state would still take the write. */
@@ -128,7 +161,7 @@ final class WriteGateTest extends ShardsTestCase {
   void afterADemotion() {
     var _ =
         groups.first().commit().submit(new Command.StandbyOp(new StandbyCommand.Demote(5))).join();
-    assertOnlyReadsAndRetriesPass(Refusal.NOT_PRIMARY);
+    assertOnlyStaleReadsAndRetriesPass(Refusal.NOT_PRIMARY);
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.raftkv.simulation.clients;
 
 import io.raftkv.application.api.admin.BackupReply;
+import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.key.Key;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class BackupClient implements Client {
   private final Workload workload;
   private @Nullable Value last;
+  private int steps;
 
   BackupClient(Workload workload) {
     this.workload = workload;
@@ -45,12 +47,13 @@ final class BackupClient implements Client {
     workload.think(300, 6_000);
     int invoked = workload.judge.timeline().now();
     Server server = workload.anyServer();
+    ReadConsistency least = ++steps % 3 == 0 ? ReadConsistency.LINEARIZABLE : ReadConsistency.STALE;
     CompletableFuture<Optional<BackupReply>> reply =
         server.serve(
             SimulatedUser.ADMIN,
             Action.COPY_STATE,
             () -> "a backup",
-            _ -> server.snapshots().backup(server.process()::start));
+            _ -> server.snapshots().backup(server.process()::start, least));
     if (workload
             .process
             .await(reply, Duration.ofSeconds(15))
@@ -67,6 +70,9 @@ final class BackupClient implements Client {
                       + invoked
                       + "; doubt: "
                       + opened.doubt());
+      workload.simulator.check(
+          least == ReadConsistency.STALE || opened.doubt() == null,
+          () -> "a backup without a quorum that nobody has asked for");
       try (InputStream contents = opened.contents()) {
         StoredSnapshot backup = StoredSnapshot.of(contents.readAllBytes());
         check(backup, invoked, opened.doubt() == null);

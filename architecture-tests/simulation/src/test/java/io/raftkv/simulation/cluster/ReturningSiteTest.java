@@ -18,6 +18,7 @@ import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.admin.BackupReply;
 import io.raftkv.application.api.admin.Standby;
 import io.raftkv.application.api.kv.KvRequest;
+import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.changelog.ChangeCursor;
 import io.raftkv.domain.command.Command;
@@ -306,7 +307,14 @@ class ReturningSiteTest {
         () -> {
           Server server = sites.east.servers().getFirst();
           BackupReply reply =
-              server.run(_ -> server.snapshots().backup(server.process()::start).join()).join();
+              server
+                  .run(
+                      _ ->
+                          server
+                              .snapshots()
+                              .backup(server.process()::start, ReadConsistency.LINEARIZABLE)
+                              .join())
+                  .join();
           ChangeCursor place =
               Objects.requireNonNull(((BackupReply.Opened) reply).position()).first();
           assertEquals(sites.east.first().view().hash().shortForm(), place.hash());

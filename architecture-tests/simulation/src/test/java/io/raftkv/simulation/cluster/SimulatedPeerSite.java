@@ -6,6 +6,7 @@ import io.raftkv.application.api.admin.BackupReply;
 import io.raftkv.application.api.admin.ChangeLog;
 import io.raftkv.application.api.admin.SiteReport;
 import io.raftkv.application.api.admin.Standby;
+import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.changelog.ChangeCodec;
 import io.raftkv.application.port.changelog.ChangeSource;
@@ -69,7 +70,10 @@ record SimulatedPeerSite(SimulatedProcess own, SimulatedCluster other) implement
     long id = server.changeLog().storeId();
     long millis = own.simulator().millis();
     return id != 0
-            && server.snapshots().backup(server.process()::start).join()
+            && server
+                    .snapshots()
+                    .backup(server.process()::start, ReadConsistency.LINEARIZABLE)
+                    .join()
                 instanceof BackupReply.Opened opened
             && opened.position() != null
         ? Optional.of(new Download(id, opened.position(), millis, opened.contents()))

@@ -8,6 +8,8 @@ import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.admin.Shards;
 import io.raftkv.application.api.admin.Standby;
 import io.raftkv.application.api.kv.KvRequest;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.api.kv.ReadReply;
 import io.raftkv.application.port.changelog.ChangeSource;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.command.Command;
@@ -34,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Two sites in one run, and a client that writes to both. Each write puts two new keys, which lie
@@ -52,6 +55,7 @@ final class Sites implements CommitObserver {
   boolean hasOnePrimary;
   boolean isWriting = true;
   int writes;
+  private @Nullable Key acknowledged;
 
   Sites(long seed, boolean isCalm) {
     this(seed, random -> isCalm ? Settings.calm(3, 3, false) : Settings.draw(random).ofStandby());
@@ -106,6 +110,7 @@ final class Sites implements CommitObserver {
       List<Server> servers = (simulator.random().nextBoolean() ? east : west).servers();
       if (!servers.isEmpty()) {
         int number = writes++;
+        checkRead(servers.get(number % servers.size()));
         KvRequest.Batch batch =
             new KvRequest.Batch(List.of(put("a" + number, 0), put("s" + number, 0)), null);
         var _ =
@@ -123,8 +128,30 @@ final class Sites implements CommitObserver {
                             known -> {
                               replies.put(number, known);
                               replyMillis.put(number, simulator.millis());
+                              if (known instanceof WriteReply.Applied) {
+                                acknowledged = Key.of("s" + number);
+                              }
                             }));
       }
+    }
+  }
+
+  /** Checks that a node of either site shows the last acknowledged write, or refuses the read. */
+  private void checkRead(Server server) {
+    Key key = acknowledged;
+    if (hasOnePrimary && key != null) {
+      var _ =
+          server
+              .serve(
+                  SimulatedUser.ADMIN,
+                  Action.READ_KEYS,
+                  () -> "a read of " + key,
+                  granted -> granted.store().get(key, ReadConsistency.LINEARIZABLE))
+              .thenAccept(
+                  reply ->
+                      simulator.check(
+                          !hasOnePrimary || !(reply.orElse(null) instanceof ReadReply.NotFound),
+                          () -> server.name() + " lacks the acknowledged " + key));
     }
   }
 

@@ -8,23 +8,35 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.system.backup.LocalCluster.Content;
 import io.raftkv.system.backup.LocalCluster.Node;
+import io.raftkv.system.harness.Await;
 import io.raftkv.system.harness.ClusterNode;
+import io.raftkv.system.harness.ClusterProcesses;
+import io.raftkv.system.harness.Clusters;
 import io.raftkv.system.harness.InProcessServer;
+import io.raftkv.system.harness.KvCliProcess;
 import io.raftkv.system.harness.ServerClient;
+import io.raftkv.system.harness.ShardAdmin;
 import io.raftkv.system.harness.ToolRun;
+import io.raftkv.system.network.Loopback;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Moves data into a cluster and out of a cluster, with the real server and its tools. */
 final class ClusterDataIT {
   private static final int KEYS = 20;
   private static final String[] ONCE = {"Idempotency-Key", "migrating/1"};
+
+  @RegisterExtension static final Clusters CLUSTERS = Clusters.inProcess();
 
   @TempDir Path folder;
 
@@ -177,5 +189,48 @@ final class ClusterDataIT {
       addTwoNodes(cluster, first, content.restored(first.client()));
       assertFalse(Files.exists(cluster.dataFolder("n1")));
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aNodeThatRestartsAloneGivesItsLogOnlyToAStaleBackup(boolean hasShards) throws Exception {
+    ClusterProcesses cluster = CLUSTERS.open(new Loopback());
+    cluster.form(3);
+    ClusterNode node = cluster.nodes().getFirst();
+    if (hasShards) {
+      var _ = new ShardAdmin(node).split("s");
+    }
+    for (String key : List.of("a", "s")) {
+      assertEquals(201, node.client().put(key, "in the log").status());
+      assertEquals(200, node.client().read(key).status()); // the node learns of the commit
+    }
+    for (ClusterNode one : cluster.nodes()) {
+      one.kill();
+    }
+    node.restart();
+    Await.until(
+        ClusterProcesses.START,
+        "it has no leader",
+        () -> node.client().get("/ready").body().contains("no_leader"));
+    Map<String, String> server = Map.of("RAFTKV_SERVER", node.addresses().httpAddress());
+    Path file = Files.writeString(folder.resolve("nightly.rkv"), "earlier");
+
+    var refused = KvCliProcess.run(folder, server, "", "backup", "--force", file.toString());
+    assertTrue(refused.code() == 1 && refused.err().contains("--stale"), refused::toString);
+    assertEquals("earlier", Files.readString(file));
+
+    var saved =
+        KvCliProcess.run(folder, server, "", "backup", "--force", "--stale", file.toString());
+    assertTrue(saved.out().contains("because the node has no quorum"), saved::toString);
+    assertEquals(
+        Map.of("a", "in the log", "s", "in the log"),
+        SavedState.of(Files.readAllBytes(file), folder.resolve("restored")).values());
+
+    for (ClusterNode other : cluster.without(node)) {
+      other.restart();
+    }
+    cluster.awaitReady(cluster.nodes());
+    assertEquals(201, node.client().put("s2", "later").status());
+    var _ = cluster.awaitSameContent(cluster.nodes());
   }
 }

@@ -9,6 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.bootstrap.inprocess.InProcessNode;
 import io.raftkv.client.RaftKvClient;
 import io.raftkv.client.RaftKvException;
+import io.raftkv.client.WatchListener;
+import io.raftkv.client.WatchQuery;
+import io.raftkv.client.WatchSignal;
 import io.raftkv.system.harness.Await;
 import io.raftkv.system.harness.InProcessServer;
 import io.raftkv.system.harness.KvCliProcess;
@@ -25,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,9 +55,9 @@ final class StandbyIT {
     return start(port, peer, true);
   }
 
-  private InProcessNode start(int port, int peer, boolean hasAuth) {
-    InProcessNode node =
-        InProcessServer.node(
+  private InProcessNode start(int port, int peer, boolean hasAuth, String... more) {
+    List<String> flags =
+        new ArrayList<>(
             List.of(
                 "--server.http-addr=127.0.0.1:" + port,
                 "--server.grpc-addr=127.0.0.1:0",
@@ -66,6 +70,8 @@ final class StandbyIT {
                 "--auth.admin-password=password-" + port,
                 "--standby.api-key=" + KEY,
                 "--standby.peer=http://127.0.0.1:" + peer));
+    flags.addAll(List.of(more));
+    InProcessNode node = InProcessServer.node(flags);
     running.add(node);
     await(client(port), "/ready", "ready");
     return node;
@@ -87,6 +93,10 @@ final class StandbyIT {
         NodeClient.TIMEOUT, target + " has " + text, () -> site.get(target).body().contains(text));
   }
 
+  private static void awaitKey(NodeClient site, String key, String value) {
+    await(site, "/keys/" + key + "?consistency=stale", value);
+  }
+
   private static void expect(int status, NodeResponse response) {
     assertEquals(status, response.status(), response::toString);
   }
@@ -103,7 +113,7 @@ final class StandbyIT {
     var _ = start(westPort, eastPort);
     expect(201, east.put("copied", "first"));
     expect(200, west.post("/admin/standby/follow", ""));
-    await(west, "/keys/copied", "first");
+    awaitKey(west, "copied", "first");
 
     stop(eastNode);
     Await.until(
@@ -127,12 +137,12 @@ final class StandbyIT {
     InProcessNode westNode = start(westPort, eastPort);
     expect(201, east.put("copied", "first"));
     await(west, "/admin/standby", "demoted");
-    expect(503, west.read("copied"));
+    expect(503, west.readStale("copied"));
     expect(200, west.post("/admin/standby/follow", ""));
-    await(west, "/keys/copied", "first");
+    awaitKey(west, "copied", "first");
     long revision = east.put("followed", "second").revision();
-    await(west, "/keys/followed", "second");
-    assertEquals(revision, west.read("followed").revision());
+    awaitKey(west, "followed", "second");
+    assertEquals(revision, west.readStale("followed").revision());
     checkStandby();
     assertEquals("following", rangeByJson(westNode).header("X-Raft-Stale"));
     assertTrue(rangeByJson(westNode).header("X-Raft-Lag-Ms").matches("\\d+"));
@@ -150,7 +160,8 @@ final class StandbyIT {
     expect(401, anybody.read("copied"));
     assertEquals("third", west.read("last").body());
     assertEquals("standby", east.put("late", "x").code());
-    assertEquals("demoted", east.read("last").header("X-Raft-Stale"));
+    assertEquals("demoted", east.readStale("last").header("X-Raft-Stale"));
+    checkDemoted(eastNode);
     expect(409, east.post("/admin/standby/follow", ""));
     expect(200, east.post("/admin/standby/follow?discard=true", ""));
     await(east, "/admin/standby", "following");
@@ -199,7 +210,7 @@ final class StandbyIT {
     await(east, "/admin/standby", "demoted");
     assertAdvises("with --discard", east.post("/admin/standby/follow", ""));
     expect(200, east.post("/admin/standby/follow?discard=true", ""));
-    await(east, "/keys/k", "of " + westPort);
+    awaitKey(east, "k", "of " + westPort);
   }
 
   @ParameterizedTest
@@ -215,7 +226,7 @@ final class StandbyIT {
     expect(201, east.put("k", "lost"));
     InProcessNode westNode = start(westPort, eastPort);
     expect(200, west.post("/admin/standby/follow", ""));
-    await(west, "/keys/k", "lost");
+    awaitKey(west, "k", "lost");
     stop(westNode);
     stop(eastNode);
     RaftFiles.remove(data);
@@ -225,7 +236,7 @@ final class StandbyIT {
     var _ = start(westPort, eastPort);
     await(west, "/admin/standby", "the primary has lost writes");
     expect(200, west.post("/admin/standby/" + cure, ""));
-    await(west, "/keys/k", value);
+    awaitKey(west, "k", value);
     assertFalse(west.get("/admin/standby").body().contains("has lost writes"));
   }
 
@@ -246,7 +257,7 @@ final class StandbyIT {
     expect(201, east.put("k", "old"));
     var _ = start(westPort, eastPort);
     expect(200, west.post("/admin/standby/follow", ""));
-    await(west, "/keys/k", "old");
+    awaitKey(west, "k", "old");
     stop(eastNode);
     Files.move(folder.resolve("data" + eastPort), folder.resolve("away"));
     var _ = start(eastPort, LoopbackPort.next());
@@ -259,7 +270,7 @@ final class StandbyIT {
     expect(503, west.post("/admin/standby/promote", ""));
     expect(409, west.post("/admin/standby/follow", ""));
     expect(200, west.post("/admin/standby/" + cure, ""));
-    await(west, "/keys/k", value);
+    awaitKey(west, "k", value);
     assertEquals(value.equals("old") ? 201 : 503, west.put("other", "v").status());
   }
 
@@ -267,14 +278,48 @@ final class StandbyIT {
     NodeResponse response =
         new NodeClient(http, node.etcdUri().orElseThrow())
             .with("X-API-Key", KEY)
-            .post("/v3/kv/range", "{\"key\":\"aw==\"}");
+            .post("/v3/kv/range", "{\"key\":\"aw==\",\"serializable\":true}");
     expect(200, response);
     return response;
   }
 
+  private static void checkRefusesReads(NodeClient site) throws IOException {
+    for (String target :
+        List.of(
+            "/keys/copied",
+            "/keys",
+            "/history/copied",
+            "/changes",
+            "/usage",
+            "/leases",
+            "/locks",
+            "/watch?prefix=&send_initial_value=true",
+            "/admin/backup")) {
+      assertAdvises("consistency=stale", site.get(target));
+    }
+    assertEquals("standby", site.post("/admin/backups", "").code());
+    for (String target :
+        List.of("/keys", "/history/copied", "/changes", "/usage", "/admin/backup")) {
+      expect(200, site.get(target + "?consistency=stale"));
+    }
+  }
+
+  private void checkDemoted(InProcessNode node) throws Exception {
+    checkRefusesReads(east);
+    assertEquals("standby", east.get("/watch?prefix=").code());
+    NodeClient etcd = new NodeClient(http, node.etcdUri().orElseThrow()).with("X-API-Key", KEY);
+    assertAdvises("use the primary", etcd.post("/v3/kv/range", "{\"key\":\"aw==\"}"));
+    assertTrue(etcd.post("/v3/maintenance/snapshot", "{}").body().contains("use the primary"));
+    expect(201, west.put("last", "fourth"));
+    String both = "127.0.0.1:" + eastPort + ",127.0.0.1:" + westPort;
+    assertEquals("fourth\n", kvcli(both, "", "get", "last").out());
+    assertTrue(kvcli(both, "", "export", "--prefix=last", "-").out().contains("fourth"));
+  }
+
   private void checkStandby() throws IOException {
-    assertEquals("following", west.read("copied").header("X-Raft-Stale"));
-    assertTrue(west.read("copied").header("X-Raft-Lag-Ms").matches("\\d+"));
+    checkRefusesReads(west);
+    assertEquals("following", west.readStale("copied").header("X-Raft-Stale"));
+    assertTrue(west.readStale("copied").header("X-Raft-Lag-Ms").matches("\\d+"));
     assertEquals("", east.read("copied").header("X-Raft-Stale"));
     assertEquals("standby", west.put("k", "v").code());
     assertEquals("standby", west.post("/leases", "{\"ttl\":\"1m\"}").code());
@@ -293,16 +338,25 @@ final class StandbyIT {
   }
 
   private void checkGrpc(String standby, String primary) throws Exception {
-    KvCliProcess.Ended read = kvcli(standby, "", "--protocol=grpc", "get", "copied");
+    KvCliProcess.Ended read = kvcli(standby, "", "--protocol=grpc", "get", "--stale", "copied");
     assertTrue(read.err().contains("ms behind its primary"), read::toString);
     try (RaftKvClient both =
             RaftKvClient.builder().endpoints(standby, primary).apiKey(KEY).build();
+        RaftKvClient brief =
+            RaftKvClient.builder()
+                .endpoints(standby)
+                .apiKey(KEY)
+                .deadline(Duration.ofSeconds(2))
+                .build();
         RaftKvClient one =
             RaftKvClient.builder()
                 .endpoints(standby)
                 .apiKey(KEY)
                 .deadline(Duration.ofMinutes(1))
                 .build()) {
+      assertEquals(
+          "standby", assertThrows(RaftKvException.class, () -> brief.get("copied")).code());
+      assertEquals("first", both.get("copied").orElseThrow().utf8());
       assertEquals(1, both.put("moved", "on").version());
       assertTimeout(
           NodeClient.TIMEOUT,
@@ -323,7 +377,7 @@ final class StandbyIT {
     stop(eastNode);
     var _ = start(eastPort, westPort);
     westNode = start(westPort, eastPort);
-    await(west, "/keys/k", "copied");
+    awaitKey(west, "k", "copied");
 
     stop(westNode);
     Runnable warned = InProcessServer.expectLog("give it the auth settings of the primary");
@@ -335,5 +389,53 @@ final class StandbyIT {
         200,
         west.post(
             "/auth/login", "{\"username\":\"admin\",\"password\":\"password-" + eastPort + "\"}"));
+  }
+
+  @Test
+  void aWatchLeavesTheDemotedSiteForThePrimary() throws Exception {
+    InProcessNode eastNode = start(eastPort, westPort);
+    expect(201, east.put("k", "first"));
+    InProcessNode westNode = start(westPort, eastPort);
+    expect(200, west.post("/admin/standby/follow", ""));
+    awaitKey(west, "k", "first");
+    List<Long> seen = new CopyOnWriteArrayList<>();
+    WatchListener listener =
+        new WatchListener() {
+          @Override
+          public void initial(WatchSignal.Initial keys) { // which only the primary lists
+            seen.add(keys.revision());
+          }
+
+          @Override
+          public void changes(WatchSignal.Changes changes) {
+            seen.add(changes.revision());
+          }
+        };
+    try (RaftKvClient client =
+            RaftKvClient.builder()
+                .endpoints(
+                    eastNode.grpcAddress().orElseThrow(), westNode.grpcAddress().orElseThrow())
+                .apiKey(KEY)
+                .build();
+        var _ = client.watch(WatchQuery.key("k").withInitial(), listener)) {
+      Await.until(NodeClient.TIMEOUT, "the watch has begun", () -> !seen.isEmpty());
+      expect(200, west.post("/admin/standby/promote", ""));
+      long revision = west.put("k", "second").revision();
+      Await.until(NodeClient.TIMEOUT, "the watch has moved", () -> seen.contains(revision));
+    }
+  }
+
+  @Test
+  void aStandbyWithoutAKeyFollowsAnEncryptedPrimaryOnlyOnPurpose() throws IOException {
+    Path keys = Files.writeString(folder.resolve("keys"), "ab".repeat(32));
+    var _ = start(eastPort, westPort, true, "--encryption.key=file:" + keys);
+    expect(201, east.put("k", "secret"));
+    InProcessNode westNode = start(westPort, eastPort);
+    assertAdvises("encryption.enabled: false", west.post("/admin/standby/follow", ""));
+    expect(503, west.readStale("k"));
+    stop(westNode);
+    var _ = start(westPort, eastPort, true, "--encryption.enabled=false");
+    expect(200, west.post("/admin/standby/follow", ""));
+    awaitKey(west, "k", "secret");
   }
 }

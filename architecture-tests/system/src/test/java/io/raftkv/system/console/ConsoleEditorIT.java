@@ -209,6 +209,26 @@ final class ConsoleEditorIT {
   }
 
   @Test
+  void aDemotedClusterShowsItsKeysOnRequest(@TempDir Path own) throws IOException {
+    try (InProcessServer demoted = InProcessServer.start(own, ConsoleUser.FLAGS);
+        ServerClient other = new ServerClient(demoted.awaitReady())) {
+      ConsoleUser admin = new ConsoleUser(browser, demoted.awaitReady(), other);
+      admin.put("former-key", "v");
+      assertEquals(200, admin.call("POST", "/admin/standby/demote", "").status());
+      admin.signIn("admin", ConsoleUser.PASSWORD);
+      admin.openPage("keys");
+      browser.awaitText("Its keys may be old");
+      browser.awaitNoText("former-key");
+      browser.press("Show them anyway");
+      browser.awaitText("former-key");
+      admin.openKey("former-key");
+      browser.awaitText("by admin");
+      browser.awaitText("Its keys may be old");
+      browser.assertAccessible();
+    }
+  }
+
+  @Test
   void aDeletionInStepsIsFoundAndReverted() throws IOException {
     for (int batch = 0; batch < 6; batch++) {
       String puts =

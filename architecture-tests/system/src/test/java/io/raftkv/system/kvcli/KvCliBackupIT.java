@@ -8,6 +8,7 @@ import io.raftkv.system.backup.SavedState;
 import io.raftkv.system.harness.InProcessServer;
 import io.raftkv.system.harness.KvCliProcess;
 import io.raftkv.system.harness.KvCliProcess.Ended;
+import io.raftkv.system.harness.ToolRun;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -90,6 +91,28 @@ final class KvCliBackupIT {
       assertEquals(Map.of("a", "other", "b", "two"), savedState("again").values());
       assertEquals(3, savedState("once more").revision());
       assertFalse(Files.exists(part));
+    }
+  }
+
+  @Test
+  void theBackupOfAnEncryptedServerIsEncryptedAndCanBeRestored() throws Exception {
+    String key =
+        "--encryption.key=file:" + Files.writeString(folder.resolve("keys"), "ab".repeat(32));
+    String value = "SECRET".repeat(10_000); // several chunks
+    try (InProcessServer server = InProcessServer.start(folder.resolve("data"), key)) {
+      String address = server.awaitReady().getAuthority();
+      assertEquals(0, cli(address, "put", "a", value).code());
+      assertEquals(0, cli(address, "backup", "--plain", file.toString()).code());
+      assertEquals(Map.of("a", value), savedState("plain").values());
+      Ended backup = cli(address, "backup", "--force", file.toString());
+      assertTrue(backup.out().contains("--encryption.key"), backup::toString);
+    }
+    assertFalse(Files.readString(file, StandardCharsets.ISO_8859_1).contains("SECRET"));
+    Path restored = folder.resolve("restored");
+    ToolRun.of("restore", "--from=" + file, "--data-dir=" + restored).assertFailed("master key");
+    ToolRun.of("restore", "--from=" + file, "--data-dir=" + restored, key).assertSucceeded();
+    try (InProcessServer server = InProcessServer.start(restored, key)) {
+      assertEquals(value + "\n", cli(server.awaitReady().getAuthority(), "get", "a").out());
     }
   }
 

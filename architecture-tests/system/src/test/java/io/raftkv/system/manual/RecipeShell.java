@@ -62,7 +62,7 @@ final class RecipeShell implements AutoCloseable {
         "RAFTKV_SERVER=%s %s JAVA_HOME='%s' PATH='%s:%s':$PATH KVTOOL_OPTS='%s'"
             .formatted(
                 server,
-                apiKey.isEmpty() ? "" : "RAFTKV_API_KEY=" + apiKey, // kvcli warns of an empty one
+                apiKey.isEmpty() ? "" : "RAFTKV_API_KEY=" + apiKey, // kvcli refuses an empty one
                 ServerProcess.javaHome(),
                 folder,
                 Distribution.FOLDER + "/bin",

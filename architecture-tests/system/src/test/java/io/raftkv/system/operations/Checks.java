@@ -39,7 +39,7 @@ record Checks(Deployment deployment) {
         Await.until(
             Site.TIMEOUT,
             "the standby " + node + " has all writes",
-            () -> model.differingKeys(model.now(), Clients.keys(node.client())).isEmpty());
+            () -> model.differingKeys(model.now(), Clients.staleKeys(node.client())).isEmpty());
       }
     }
     deployment.running().forEach(this::noAnonymousReads);
@@ -73,14 +73,24 @@ record Checks(Deployment deployment) {
       require(
           node.client().get("/ready?primary=true").status() != 200,
           node + " calls itself a primary");
+      require(
+          keysIfServed(node.client()).orElse(Map.of()).isEmpty(),
+          node + " serves a linearizable read beside the primary");
     }
   }
 
   private void noAnonymousReads(ClusterNode node) {
     if (deployment.features().auth()) {
-      require(
-          keysIfServed(node.client().with()).orElse(Map.of()).isEmpty(),
-          node + " shows the keys without credentials");
+      require(showsNoKeys(node.client().with()), node + " shows the keys without credentials");
+    }
+  }
+
+  /** The read is stale, because a standby refuses any other. */
+  private static boolean showsNoKeys(NodeClient client) {
+    try {
+      return Clients.staleKeys(client.within(Duration.ofSeconds(1))).isEmpty();
+    } catch (IOException refused) {
+      return true;
     }
   }
 

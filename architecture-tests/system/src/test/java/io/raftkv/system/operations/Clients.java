@@ -124,10 +124,19 @@ record Clients(Deployment deployment) {
 
   /** Reads all keys and values. The read is linearizable at a primary. */
   static Map<String, String> keys(NodeClient client) throws IOException {
+    return keys(client, "");
+  }
+
+  static Map<String, String> staleKeys(NodeClient client) throws IOException {
+    return keys(client, "&consistency=stale");
+  }
+
+  private static Map<String, String> keys(NodeClient client, String query) throws IOException {
     Map<String, String> keys = new TreeMap<>();
     String cursor = "";
     do {
-      Fields page = Site.successful(client.get("/keys?values=true&limit=10000" + cursor)).json();
+      Fields page =
+          Site.successful(client.get("/keys?values=true&limit=10000" + query + cursor)).json();
       for (Fields entry : page.objects("entries")) {
         byte[] value = Base64.getDecoder().decode(entry.text("value_base64"));
         keys.put(entry.text("key"), new String(value, StandardCharsets.UTF_8));

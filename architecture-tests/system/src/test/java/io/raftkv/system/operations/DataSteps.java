@@ -114,7 +114,10 @@ record DataSteps(Deployment deployment, Mistake mistake) {
       Checks.require(files.isEmpty(), "a complete erasure has left the secret in " + files);
       // Only this check sees a secret in encrypted files.
       Checks.require(
-          !node.client().get("/keys/" + key + "?at=" + leaked).body().equals(secret),
+          !node.client()
+              .get("/keys/" + key + "?consistency=stale&at=" + leaked)
+              .body()
+              .equals(secret),
           node + " serves the secret after a complete erasure");
     }
   }

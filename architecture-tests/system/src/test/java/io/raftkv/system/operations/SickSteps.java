@@ -85,7 +85,9 @@ record SickSteps(Deployment deployment, Mistake mistake) {
     for (ClusterNode node : deployment.running()) {
       for (String key : keys) {
         long left =
-            Site.call(node, "GET", "/keys/" + key + "/ttl", "").json().number("ttl_seconds");
+            Site.call(node, "GET", "/keys/" + key + "/ttl?consistency=stale", "")
+                .json()
+                .number("ttl_seconds");
         Checks.require(
             Math.abs(TIME_TO_LIVE.toSeconds() - left) < TIME_TO_LIVE.toSeconds() / 3,
             key + " has " + left + " s left at " + node);

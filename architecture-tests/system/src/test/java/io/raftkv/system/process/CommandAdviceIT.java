@@ -392,11 +392,12 @@ final class CommandAdviceIT {
           serve ~/e --etcd.addr=ADDR AUTH; shared import --from-etcd ADDR --dry-run | --etcd-user | ^ --etcd-user admin --password-stdin
           serve ~/e; standby follow | standby.peer or standby.from | serve ~/e PEER; ^
           shared put k v; serve ~/e; put k v; serve ~/e --standby.peer=http://SHARED; standby follow | set standby.api_key | serve ~/e PEER; ^ --discard --yes
+          serve ~/e CONTINUOUS; put k v; await LATEST; raftkv restore --from ~/to --data-dir ~/r | add --to latest | ^ --to latest
           serve ~/e; user list | with an auth.jwt_secret | serve ~/e AUTH; ^
           serve ~/e --backup.to=~/to; put k v; POST /admin/backups; LATEST | with backup.continuous | serve ~/e CONTINUOUS; await ^
-          serve ~/e --backup.to=~/to; put k v; POST /admin/backups; serve ~/f --standby.from=~/to; standby follow | set backup.continuous | serve ~/e CONTINUOUS; await LATEST; serve ~/f --standby.from=~/to; ^; await get k
+          serve ~/e --backup.to=~/to; put k v; POST /admin/backups; serve ~/f --standby.from=~/to; standby follow | set backup.continuous | serve ~/e CONTINUOUS; await LATEST; serve ~/f --standby.from=~/to; ^; await get --stale k
           kvstore ~/e; raftkv migrate ~/e | another, empty folder | serve ~/f NODE --raft.bootstrap; put k v
-          serve ~/f; put k 1; put k 2; serve ~/e CONTINUOUS; put j 1; await LATEST; put j 2; serve ~/f --standby.from=~/to; standby follow --discard --yes | take a newer backup there | serve ~/e CONTINUOUS; POST /admin/backups; serve ~/f --standby.from=~/to; ^; await get j
+          serve ~/f; put k 1; put k 2; serve ~/e CONTINUOUS; put j 1; await LATEST; put j 2; serve ~/f --standby.from=~/to; standby follow --discard --yes | take a newer backup there | serve ~/e CONTINUOUS; POST /admin/backups; serve ~/f --standby.from=~/to; ^; await get --stale j
           USER write w --scope w; USER write x --root x/; as x POST /leases {"ttl":"1h","id":"b"}; serve ~/e --etcd.addr=ADDR; POST /leases {"ttl":"1h","id":"b"}; PUT /keys/w?lease=b v; shared as w import --from-etcd ADDR --no-follow --prefix w | import as an admin | shared import --from-etcd ADDR --no-follow --prefix w; shared get w
           """)
   void aServerSaysHowToGetARequestThrough(String commands, String advice, String cure)
@@ -563,7 +564,7 @@ final class CommandAdviceIT {
             .toList());
     succeed(
         "serve ~/e; POST /locks/a {\"ttl\":\"1h\"}; POST /locks/last {\"ttl\":\"1h\"}; import ~/i");
-    assertTrue(run("list").err().contains("--limit 0 lists all"));
+    assertTrue(succeed("list").contains("k1000"));
     assertTrue(succeed("list --limit 0").contains("k1000"));
     assertTrue(run("locks --limit 1").err().contains("--limit 0 lists all"));
     assertTrue(succeed("locks --limit 0").contains("last"));

@@ -2,6 +2,7 @@ package io.raftkv.system.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.system.etcd.EtcdNodes;
 import io.raftkv.system.harness.Await;
@@ -136,22 +137,31 @@ final class AccessSwitchIT {
   /** Restarts one node alone, and checks what it answers to anonymous requests for its state. */
   private static void assertStatusWithoutAQuorum(int expected, ClusterNode node)
       throws IOException {
+    restartAlone(node);
+    NodeResponse backup = node.client().within(Duration.ofSeconds(40)).get("/admin/backup");
+    List<NodeResponse> responses =
+        List.of(
+            node.client().get("/admin/top"),
+            node.client().get("/cluster/shards"),
+            node.client().post("/admin/debug?seconds=0", ""));
+    NodeResponse stats = node.client().get("/stats");
+    startOthers(node);
+    assertTrue(backup.status() == 503 && backup.body().contains("--stale"), backup::toString);
+    responses.forEach(response -> assertEquals(expected, response.status(), response::toString));
+    assertEquals(expected == 200, stats.body().contains("state_hash"), stats::toString);
+  }
+
+  private static void restartAlone(ClusterNode node) throws IOException {
     for (ClusterNode one : cluster.nodes()) {
       one.kill();
     }
     node.restart();
     Await.until(ClusterProcesses.START, "it listens", () -> node.client().get("/").status() == 200);
-    List<NodeResponse> responses =
-        List.of(
-            node.client().within(Duration.ofSeconds(40)).get("/admin/backup"),
-            node.client().get("/admin/top"),
-            node.client().get("/cluster/shards"),
-            node.client().post("/admin/debug?seconds=0", ""));
-    NodeResponse stats = node.client().get("/stats");
-    for (ClusterNode other : cluster.nodes()) {
-      if (!other.equals(node)) {
-        other.restart();
-      }
+  }
+
+  private static void startOthers(ClusterNode node) throws IOException {
+    for (ClusterNode other : cluster.without(node)) {
+      other.restart();
     }
     for (ClusterNode one : cluster.nodes()) {
       Await.until(
@@ -159,8 +169,26 @@ final class AccessSwitchIT {
           one + " is ready",
           () -> one.client().get("/ready").status() == 200);
     }
-    responses.forEach(response -> assertEquals(expected, response.status(), response::toString));
-    assertEquals(expected == 200, stats.body().contains("state_hash"), stats::toString);
+  }
+
+  @Test
+  void aStaleBackupNeedsAnAdminWhomTheLogKnows() throws IOException {
+    ClusterNode node = cluster.nodes().getFirst();
+    var _ = done(etcd(node, "auth/enable", "{}"));
+    String token =
+        done(etcd(node, "auth/authenticate", "{\"name\":\"root\",\"password\":\"r\"}"))
+            .json()
+            .text("token");
+    NodeClient anybody = node.client().within(Duration.ofSeconds(40));
+    NodeClient root = anybody.with("Authorization", "Bearer " + token);
+    var _ = done(root.get("/keys")); // the node learns of the commit
+    restartAlone(node);
+    NodeResponse refused = anybody.get("/admin/backup?consistency=stale");
+    NodeResponse saved = root.get("/admin/backup?consistency=stale");
+    startOthers(node);
+    var _ = done(etcd(node, "auth/disable", "{}", "Authorization", token));
+    assertEquals(401, refused.status(), refused::toString);
+    assertEquals("false", done(saved).header("X-Raft-Quorum"));
   }
 
   @Test

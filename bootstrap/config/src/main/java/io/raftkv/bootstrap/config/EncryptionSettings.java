@@ -11,6 +11,10 @@ import org.jspecify.annotations.Nullable;
 public final class EncryptionSettings {
   static final SettingTable TABLE = new SettingTable();
 
+  /** The advice for a standby that would store encrypted data in plain text. */
+  public static final String PLAIN_STANDBY =
+      "this site would store its copy in plain text; set encryption.key on the nodes of this site, or allow that by encryption.enabled: false";
+
   private static final String AUTO = "auto";
 
   /** The sources of master keys. The first one has the current key. */
@@ -31,7 +35,7 @@ public final class EncryptionSettings {
           SettingType.oneOf(AUTO, "true", "false"),
           AUTO,
           "whether the node encrypts its files: auto does if encryption.key is set, true demands"
-              + " that key, and false decrypts the files at the start");
+              + " that key, and false decrypts the files at the start, and lets a standby store an encrypted primary's data in plain text");
 
   public static final Setting<Duration> CHECK_EVERY =
       TABLE.own(
@@ -45,6 +49,11 @@ public final class EncryptionSettings {
   /** Returns whether the node encrypts its files. */
   public static boolean isEnabled(Configuration configuration) {
     return !configuration.value(KEY).isEmpty() && !configuration.value(ENABLED).equals("false");
+  }
+
+  /** Returns whether the node stores plain files although no setting asks for that. */
+  public static boolean isPlainByDefault(Configuration configuration) {
+    return configuration.value(KEY).isEmpty() && !configuration.value(ENABLED).equals("false");
   }
 
   /** Returns the master keys that the settings name; null if they name none. */

@@ -60,6 +60,7 @@ public final class Doctor {
       checks.add(new SharedSettingsCheck(configuration, runningNodes));
     }
     checks.add(new EncryptionCheck(configuration, environment));
+    checks.add(new StandbyCheck(configuration));
     configuration
         .value(BackupSettings.TO)
         .ifPresent(location -> checks.add(new BackupCheck(configuration, location)));

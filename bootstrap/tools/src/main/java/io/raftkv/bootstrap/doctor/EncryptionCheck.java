@@ -54,7 +54,10 @@ final class EncryptionCheck implements Check {
   private static Finding enabled(MasterKeys masters, FolderEncryption.@Nullable Status folder)
       throws IOException {
     MasterKeys.Wrapped probe = DataKey.random().wrap(masters);
-    String works = "the master key " + probe.masterKey() + " works";
+    String works =
+        "the master key "
+            + probe.masterKey()
+            + " works, and also encrypts kvcli backup unless that has --plain";
     if (folder == null) {
       return Finding.ok(SUBJECT, works + "; the next start encrypts the data folder");
     }

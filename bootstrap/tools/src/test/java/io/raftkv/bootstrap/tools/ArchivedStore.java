@@ -9,6 +9,7 @@ import io.raftkv.application.api.admin.ChangeLog;
 import io.raftkv.application.api.admin.Snapshot;
 import io.raftkv.application.api.admin.SnapshotReply;
 import io.raftkv.application.api.admin.Snapshots;
+import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.archive.ArchiveCatalog;
 import io.raftkv.application.archive.ArchiveCleaner;
 import io.raftkv.application.archive.Archiver;
@@ -220,7 +221,7 @@ final class ArchivedStore implements ChangeLog, Snapshots, BackupFormat, Backups
       return Backups.NONE.takeNow();
     }
     try {
-      BackupName name = ((StoreBackups.Result.Kept) backups.take(false, _ -> {})).name();
+      BackupName name = ((StoreBackups.Result.Kept) backups.take(_ -> {})).name();
       var _ = backups.removeObsolete(name);
       backupsTaken++;
       return CompletableFuture.completedFuture(
@@ -231,7 +232,7 @@ final class ArchivedStore implements ChangeLog, Snapshots, BackupFormat, Backups
   }
 
   @Override
-  public CompletableFuture<BackupReply> backup(Executor files) {
+  public CompletableFuture<BackupReply> backup(Executor files, ReadConsistency least) {
     try (StateImage image = machine.image()) {
       Snapshot written = export.write(image);
       return CompletableFuture.completedFuture(

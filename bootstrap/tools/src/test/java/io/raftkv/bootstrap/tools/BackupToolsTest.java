@@ -119,6 +119,15 @@ final class BackupToolsTest {
   }
 
   @Test
+  void aBackupWithoutAQuorumIsRestoredOnlyByName() throws IOException {
+    Path file =
+        Files.write(
+            location.resolve("raftkv-0a1b2c3d-20261218T000000Z-r5-7f3a-noquorum.rkv"), plain);
+    assertRefused("--from " + file, run("restore", "--from", location, "--dry-run"));
+    assertTrue(succeeded(run("restore", "--from", file, "--dry-run")).contains("is sound"));
+  }
+
+  @Test
   void theNewestBackupIsVerifiedAndRestored() {
     Path target = folder.resolve("restored");
     String output =

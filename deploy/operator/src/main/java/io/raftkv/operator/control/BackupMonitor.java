@@ -97,7 +97,12 @@ final class BackupMonitor {
     if (hasTarget
         && (attempt == null
             || (reply != null && context.now().isAfter(attempt.began().plus(RETRY))))) {
-      cache.backup = new Attempt(purpose, context.now(), leader.call("POST", PATH, null, LONGEST));
+      // The trigger of a standby asks for the standby's own state.
+      String path =
+          reply != null && reply.text("code").equals("standby")
+              ? PATH + "?consistency=stale"
+              : PATH;
+      cache.backup = new Attempt(purpose, context.now(), leader.call("POST", path, null, LONGEST));
     }
     failure = cache.backupFailure != null ? cache.backupFailure : failure;
     return state;

@@ -5,12 +5,8 @@ import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.adapters.http.routes.auth.AuthResponses;
 import io.raftkv.adapters.http.routes.common.RequestParser;
-import io.raftkv.adapters.http.routes.common.StreamedBody;
 import io.raftkv.adapters.http.routes.kv.KeyDetailRoutes;
-import io.raftkv.adapters.http.routes.kv.KeyRoutes;
-import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.application.api.admin.BackupReply;
 import io.raftkv.application.api.admin.Snapshot;
 import io.raftkv.application.api.admin.SnapshotReply;
 import io.raftkv.application.api.admin.Snapshots;
@@ -21,26 +17,16 @@ import io.raftkv.application.problem.Problems;
 import io.raftkv.application.syntax.Revisions;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
-import io.undertow.util.Headers;
-import io.undertow.util.HttpString;
-import java.io.InputStream;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 
-/** Routes below {@code /admin}: snapshots, backups, compaction, erasure and revision bumps. */
+/** Routes below {@code /admin}: snapshots, compaction, erasure and revision bumps. */
 public final class AdminRoutes {
-  /** The most downloads of backups at once. Each holds a file open while its client reads. */
-  static final int BACKUPS_MAX = 4;
-
-  private static final HttpString INDEX = new HttpString("X-Raft-Index");
-  private static final HttpString QUORUM = new HttpString("X-Raft-Quorum");
 
   private static final Set<String> COMPACT_FIELDS = Set.of("revision", "all");
   private static final Set<String> BUMP_FIELDS = Set.of("above");
 
   private final Snapshots snapshots;
   private final StoredValues storedValues;
-  private final AtomicInteger backups = new AtomicInteger();
 
   public AdminRoutes(Snapshots snapshots, StoredValues storedValues) {
     this.storedValues = storedValues;
@@ -144,45 +130,7 @@ public final class AdminRoutes {
     }
   }
 
-  public void backup(HttpCall call) {
-    call.body(unwanted -> open(call));
-  }
-
-  private void open(HttpCall call) {
-    if (backups.incrementAndGet() > BACKUPS_MAX) {
-      backups.decrementAndGet();
-      throw RequestException.unavailable(
-          "overloaded", BACKUPS_MAX + " backups are under way; retry when one of them has ended");
-    }
-    call.whenEnded(backups::decrementAndGet);
-    call.await(
-        snapshots.backup(call.worker()),
-        reply -> {
-          switch (reply) {
-            case BackupReply.Opened(Snapshot snapshot, InputStream contents, Refusal doubt, _) -> {
-              describe(call, snapshot, doubt == null);
-              StreamedBody.send(call, 200, "application/octet-stream", snapshot.bytes(), contents);
-            }
-            case BackupReply.Refused(var why) -> call.refuse(why);
-            case BackupReply.Failed(String reason) -> call.fail(failed(reason));
-          }
-        });
-  }
-
-  /** Adds the headers of a backup. It has no ETag: snapshots of one revision may differ. */
-  private static void describe(HttpCall call, Snapshot snapshot, boolean hasQuorum) {
-    call.header(KeyRoutes.REVISION, Long.toString(snapshot.revision()));
-    call.header(INDEX, Long.toString(snapshot.index()));
-    call.header(QUORUM, Boolean.toString(hasQuorum));
-    call.header(
-        Headers.CONTENT_DISPOSITION,
-        "attachment; filename=\"raftkv-"
-            + snapshot.revision()
-            + (hasQuorum ? "" : "-noquorum")
-            + ".rkv\"");
-  }
-
-  private static RequestException failed(String reason) {
+  static RequestException failed(String reason) {
     Problem problem = Problems.snapshotFailed(reason);
     // Not 503, after which many clients send the same request again at once.
     return new RequestException(500, problem.code(), problem.message());

@@ -11,6 +11,7 @@ import io.raftkv.application.admission.UseCases;
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.admin.BackupReply;
 import io.raftkv.application.api.admin.ChangeLog;
+import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.changelog.ChangeFrame;
 import io.raftkv.domain.access.Action;
@@ -87,7 +88,7 @@ public final class StandbyFeedRoutes {
             throw unavailable("the store has no identity yet, and cannot write one to its log");
           }
           call.await(
-              useCases.snapshots().backup(call.worker()),
+              useCases.snapshots().backup(call.worker(), ReadConsistency.LINEARIZABLE),
               reply -> {
                 switch (reply) {
                   case BackupReply.Opened backup -> sendBase(call, backup, store, completeMillis);
@@ -103,7 +104,7 @@ public final class StandbyFeedRoutes {
     ChangePosition position = backup.position();
     if (position == null) {
       call.worker().execute(() -> IoUtils.safeClose(backup.contents()));
-      throw unavailable("the node has no quorum, or another node is too old for a standby");
+      throw unavailable("another node is too old for a standby");
     }
     byte[] head =
         feed.codec()

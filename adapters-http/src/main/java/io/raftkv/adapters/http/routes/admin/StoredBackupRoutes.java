@@ -2,7 +2,11 @@ package io.raftkv.adapters.http.routes.admin;
 
 import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.message.RequestException;
+import io.raftkv.adapters.http.routes.common.RequestParser;
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Backups;
+import io.raftkv.application.api.admin.Standby;
+import io.raftkv.application.problem.Problems;
 import java.time.Instant;
 
 /**
@@ -11,8 +15,10 @@ import java.time.Instant;
  */
 public final class StoredBackupRoutes {
   private final Backups backups;
+  private final Standby standby;
 
-  public StoredBackupRoutes(Backups backups) {
+  public StoredBackupRoutes(Backups backups, Standby standby) {
+    this.standby = standby;
     this.backups = backups;
   }
 
@@ -21,6 +27,9 @@ public final class StoredBackupRoutes {
   }
 
   public void take(HttpCall call) {
+    if (BackupRoute.isTooOld(standby, RequestParser.consistency(call.query()))) {
+      throw RequestException.of(Problems.of(Refusal.NOT_PRIMARY));
+    }
     call.body(unwanted -> call.await(backups.takeNow(), state -> taken(call, state)));
   }
 

@@ -239,7 +239,7 @@ final class AdminRoutesTest extends HttpTestCase {
     snapshotOf(server, HUGE, HUGE);
     List<RawHttp> clients = new ArrayList<>();
     try {
-      for (int i = 0; i < AdminRoutes.BACKUPS_MAX; i++) {
+      for (int i = 0; i < BackupRoute.BACKUPS_MAX; i++) {
         RawHttp client = server.connect();
         clients.add(client);
         client.send(BACKUP);

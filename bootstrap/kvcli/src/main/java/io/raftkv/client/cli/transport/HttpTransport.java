@@ -358,7 +358,8 @@ public final class HttpTransport implements AutoCloseable {
       }
       if (isForeign(server, reply)) {
         String what = NonRaftKvDetector.describe(server, reply);
-        if (reply.status() < 300 && (!repeatable || target.equals(BACKUP))) {
+        if (reply.status() < 300
+            && (!repeatable || target.replaceFirst("\\?.*", "").equals(BACKUP))) {
           // No other server may get the write, or continue the file of a download.
           throw new CliException(CliException.UNREACHABLE, what);
         }

@@ -36,6 +36,7 @@ public final class SseWatch {
   private final HttpTransport calls;
   private final String target;
   private final boolean resumes;
+  private boolean hasNotedStandby;
   private final Reader reader;
   private final Consumer<String> hint;
   private final Queue<EventParser.Event> events = new ArrayDeque<>();
@@ -195,6 +196,10 @@ public final class SseWatch {
                 : CallErrors.message(message));
     if (status < 500) {
       throw error;
+    }
+    if (hasBegun && body.path("code").asText().equals("standby") && !hasNotedStandby) {
+      hasNotedStandby = true;
+      hint.accept("Looking for the primary among the servers: " + message);
     }
     refusal = error;
   }

@@ -22,7 +22,10 @@ public final class StaleNotice {
     String role = response.headers().firstValue(ROLE).orElse(null);
     if (role != null
         && (response.statusCode() < 300 || response.statusCode() == 404)
-        && !response.uri().getRawPath().matches("/(admin/standby|auth/login|cluster).*")) {
+        && !response
+            .uri()
+            .getRawPath()
+            .matches("/(admin/standby|admin/backup|auth/login|cluster).*")) {
       check(role, response.headers().firstValue(LAG).orElse(null));
     }
     return response;

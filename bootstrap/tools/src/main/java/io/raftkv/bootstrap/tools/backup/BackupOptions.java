@@ -256,6 +256,14 @@ final class BackupOptions {
               + backupStore.describe()
               + "/NAME; raftkv backups lists them");
     }
+    if (!newest.hasQuorum()) { // servers up to 1.3.0 took such backups by themselves
+      throw new ToolException(
+          ToolException.FAILED,
+          "the newest backup was taken without a quorum, so it may lack writes, or have parts of transactions. Name the backup that you want: --from "
+              + backupStore.describe()
+              + "/"
+              + newest.text());
+    }
     Instant end = Instant.now().plus(BackupName.CLOCKS_APART);
     names.stream()
         .filter(name -> name.takenAt().isBefore(end) && name.contradicts(newest))

@@ -129,7 +129,6 @@ public final class RestoreCommand implements Callable<Integer> {
         try (Closeable _ = () -> removeUnusedKeyring(folder)) {
           restore(backup, folder, keys, cluster);
         }
-        tools.print(otherMoments());
         if (keys.encrypts()) {
           tools.print(List.of("The folder is encrypted: the server needs the same encryption.key"));
         }
@@ -152,6 +151,13 @@ public final class RestoreCommand implements Callable<Integer> {
 
   private Backup open(@Nullable Path folder, boolean isForCluster) throws IOException {
     if (!moment.isGiven()) {
+      if (!dryRun && backupOptions.archive(from).isPresent()) {
+        throw ToolException.failed(
+            from
+                + " has a continuous backup, whose later writes a full backup lacks; add --to latest, or name a full backup by --from "
+                + from
+                + "/NAME (raftkv backups lists them)");
+      }
       return backupOptions.open(from, tools.in());
     }
     ContinuousBackup continuous = ContinuousBackup.at(from, tools, backupOptions);
@@ -178,10 +184,7 @@ public final class RestoreCommand implements Callable<Integer> {
       if (archive.isEmpty()) {
         return List.of();
       }
-      return dryRun
-          ? new ContinuousBackup(tools, backupOptions, archive.get()).describe()
-          : List.of(
-              "A continuous backup there may have later writes: restore with --to latest to get them");
+      return new ContinuousBackup(tools, backupOptions, archive.get()).describe();
     } catch (IOException e) { // the full backup is good all the same
       return List.of("A continuous backup there could not be listed: " + IoErrors.describe(e));
     }

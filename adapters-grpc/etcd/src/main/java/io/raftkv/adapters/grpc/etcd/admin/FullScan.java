@@ -12,6 +12,7 @@ import io.raftkv.adapters.grpc.etcd.call.ResponseHeaders;
 import io.raftkv.adapters.grpc.etcd.lease.EtcdLeaseService;
 import io.raftkv.application.admission.Admission;
 import io.raftkv.application.admission.UseCases;
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.NodeStatusProvider;
 import io.raftkv.application.api.kv.Leases;
 import io.raftkv.application.api.kv.PageQuery;
@@ -207,9 +208,12 @@ public final class FullScan {
                 local().auth(), useCases.admissionControl().checksCredentials(), caller.caller()));
   }
 
-  /** Starts the stream. Without a quorum it has this node's state, from which a recovery begins. */
+  /** Starts the stream. Without a quorum it has this node's state, as in etcd. */
   private CompletableFuture<Void> start(
       SnapshotStream stream, Admission.Granted caller, boolean isFresh) {
+    if (!useCases.standby().status().takesWrites()) {
+      throw new EtcdException(EtcdErrors.of(Refusal.NOT_PRIMARY));
+    }
     CompletableFuture<List<Leases.Held>> before = leases(caller, isFresh);
     boolean withUnused = caller.reachesAllKeys() && (isFresh || caller.caller().root() == null);
     return before

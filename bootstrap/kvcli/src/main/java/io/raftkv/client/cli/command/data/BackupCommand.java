@@ -12,6 +12,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.StringJoiner;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -27,8 +28,11 @@ import picocli.CommandLine.Parameters;
       "To restore the backup, use raftkv restore."
     })
 public final class BackupCommand implements Runnable {
-  /** A node without a quorum waits twice for a leader before it sends its own state. */
+  /** A node without a quorum waits twice for a leader before it refuses. */
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  /** For a stale backup, the node also waits for the silent replicas of shards. */
+  private static final Duration STALE_TIMEOUT = Duration.ofMinutes(2);
 
   private final CliContext cli;
 
@@ -40,16 +44,42 @@ public final class BackupCommand implements Runnable {
   @Option(names = "--force", description = "replace FILE if it exists")
   private boolean force;
 
+  @Option(
+      names = "--stale",
+      description =
+          "also back up a node without a quorum, a standby or a demoted cluster; acknowledged writes may be missing")
+  private boolean stale;
+
+  @Option(
+      names = "--plain",
+      description = "do not encrypt the backup, although the server has a master key")
+  private boolean plain;
+
   public BackupCommand(CliContext cli) {
     this.cli = cli;
   }
 
-  private record Backup(long bytes, long revision, boolean hasQuorum) {}
+  /**
+   * A downloaded backup.
+   *
+   * @param role the role of a cluster that is not the primary; empty for the primary
+   */
+  private record Backup(
+      long bytes, long revision, boolean hasQuorum, String role, boolean isEncrypted) {
+    /** Returns why the backup may lack acknowledged writes; empty if it lacks none. */
+    String doubt() {
+      if (!hasQuorum) {
+        return "the node has no quorum";
+      }
+      return role.isEmpty() ? "" : "the cluster is not the primary, but " + role;
+    }
+  }
 
   @Override
   public void run() {
     Backup backup;
-    try (HttpTransport server = cli.connection().openWithDefaultTimeout(TIMEOUT);
+    try (HttpTransport server =
+            cli.connection().openWithDefaultTimeout(stale ? STALE_TIMEOUT : TIMEOUT);
         TaskProgress progress = cli.progress("Backup", TaskProgress.Unit.MEBIBYTES)) {
       backup = new AtomicFile(file, force).write(out -> received(server, out, progress));
     }
@@ -63,6 +93,12 @@ public final class BackupCommand implements Runnable {
       if (!backup.hasQuorum()) {
         fields.put("quorum", false);
       }
+      if (!backup.doubt().isEmpty()) {
+        fields.put("stale", true);
+      }
+      if (backup.isEncrypted()) {
+        fields.put("encrypted", true);
+      }
       cli.print(fields);
     } else {
       cli.out()
@@ -74,17 +110,35 @@ public final class BackupCommand implements Runnable {
                   + "' ("
                   + backup.bytes()
                   + " bytes)");
-      if (!backup.hasQuorum()) {
+      if (backup.isEncrypted()) {
+        cli.out().println("It is encrypted; raftkv restore needs the server's --encryption.key");
+      }
+      if (!backup.doubt().isEmpty()) {
         cli.out()
             .println(
-                "The node has no quorum: the newest writes may be missing. Back up again later");
+                "It may lack later writes that were acknowledged, because "
+                    + backup.doubt()
+                    + (backup.hasQuorum()
+                        ? ""
+                        : ". With shards, it may have parts of transactions"));
       }
     }
   }
 
-  private static Backup received(HttpTransport server, FileChannel out, TaskProgress progress) {
+  private String target() {
+    StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
+    if (stale) {
+      query.add("consistency=stale");
+    }
+    if (plain) {
+      query.add("plain=true");
+    }
+    return HttpTransport.BACKUP + query;
+  }
+
+  private Backup received(HttpTransport server, FileChannel out, TaskProgress progress) {
     Download download = new Download(out, progress);
-    HttpHeaders headers = server.download(HttpTransport.BACKUP, download).orFail().headers();
+    HttpHeaders headers = server.download(target(), download).orFail().headers();
     long length = headers.firstValueAsLong("Content-Length").orElse(-1);
     long revision = headers.firstValueAsLong("X-Raft-Revision").orElse(-1);
     if (revision < 0 || length < 0) {
@@ -97,6 +151,11 @@ public final class BackupCommand implements Runnable {
           "only " + download.received() + " of " + length + " bytes arrived; try again");
     }
     boolean hasQuorum = !headers.firstValue("X-Raft-Quorum").orElse("true").equals("false");
-    return new Backup(length, revision, hasQuorum);
+    return new Backup(
+        length,
+        revision,
+        hasQuorum,
+        headers.firstValue("X-Raft-Stale").orElse(""),
+        headers.firstValue("X-Raft-Encrypted").orElse("").equals("true"));
   }
 }
