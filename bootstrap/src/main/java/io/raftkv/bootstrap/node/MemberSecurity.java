@@ -47,6 +47,9 @@ public final class MemberSecurity implements SecurityGate {
    */
   private static final String CHECKABLE = "addresses-checkable";
 
+  /** The start of a reported line that names a member's host, for {@link #admittedHosts}. */
+  private static final String HOST = "member-host ";
+
   private final Configuration configuration;
   private final Cluster cluster;
   private final ReadGate readGate;
@@ -58,6 +61,7 @@ public final class MemberSecurity implements SecurityGate {
   /** The settings of the members that were compared. Guarded by this. */
   private final Set<String> expected = new TreeSet<>();
 
+  private volatile List<String> hostLines = List.of();
   private volatile boolean isPending;
   private volatile boolean isCheckable;
   private volatile @Nullable Problem problem;
@@ -119,9 +123,28 @@ public final class MemberSecurity implements SecurityGate {
 
   /** Returns what this node reports to the other members. */
   List<String> reported() {
-    return isCheckable
-        ? Stream.concat(mandatory.stream(), Stream.of(CHECKABLE)).toList()
-        : mandatory;
+    return Stream.of(mandatory, isCheckable ? List.of(CHECKABLE) : List.<String>of(), hostLines)
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  /**
+   * Returns the hosts of which a calling node's certificate must name one. There are none if
+   * clients cannot be mistaken for nodes, or if this node knows no member yet.
+   *
+   * <p>The members that others report count too. A node that was down while a member was added
+   * would otherwise refuse that member, which may be the leader.
+   */
+  List<String> admittedHosts() {
+    if (!TlsSettings.sharesCasWithClients(configuration) || cluster.lastReported().isEmpty()) {
+      return List.of();
+    }
+    Stream<String> reported =
+        cluster.securitySettings().values().stream()
+            .flatMap(List::stream)
+            .filter(line -> line.startsWith(HOST))
+            .map(line -> line.substring(HOST.length()));
+    return Stream.concat(hosts().stream(), reported).distinct().toList();
   }
 
   /** Returns whether a calling node's certificate must name its address. */
@@ -162,6 +185,13 @@ public final class MemberSecurity implements SecurityGate {
 
   /** Compares the reports that have arrived. */
   synchronized void compare() {
+    if (TlsSettings.sharesCasWithClients(configuration)) {
+      hostLines =
+          cluster.lastReported().stream()
+              .map(one -> HOST + hostOf(one.address()))
+              .distinct()
+              .toList();
+    }
     if (!isPending && awaited.isEmpty()) {
       return;
     }

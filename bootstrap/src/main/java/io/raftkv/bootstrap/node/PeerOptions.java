@@ -17,6 +17,7 @@ import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.TlsSettings;
 import io.raftkv.bootstrap.config.TransitionSettings;
 import io.raftkv.bootstrap.tls.CallerAddresses;
+import io.raftkv.bootstrap.tls.MemberCertificates;
 import io.raftkv.bootstrap.tls.NodeCertificates;
 import io.raftkv.bootstrap.tls.NodeTls;
 import io.raftkv.bootstrap.tls.TokenTls;
@@ -46,7 +47,9 @@ public record PeerOptions(Configuration configuration, NodeCertificates tls, Hea
             () -> MemberSecurity.checksAddressesAtFirst(configuration), () -> hosts);
     StaleSocket.removeOfPeers(configuration);
     EtcdSwap.run(
-        peers.network(callers, List::of, () -> heap.limit(Buffer.ENTRIES)), peers.probe(), folder);
+        peers.network(callers, MemberCertificates.ANY, List::of, () -> heap.limit(Buffer.ENTRIES)),
+        peers.probe(),
+        folder);
   }
 
   /**
@@ -56,7 +59,10 @@ public record PeerOptions(Configuration configuration, NodeCertificates tls, Hea
    * @param entryBytes supplies the limit for unapplied entries
    */
   NetworkOptions network(
-      CallerAddresses callers, Supplier<List<String>> security, LongSupplier entryBytes) {
+      CallerAddresses callers,
+      MemberCertificates members,
+      Supplier<List<String>> security,
+      LongSupplier entryBytes) {
     return new NetworkOptions(
         configuration.value(Settings.NODE_ID),
         NodeVersion.current(),
@@ -64,7 +70,7 @@ public record PeerOptions(Configuration configuration, NodeCertificates tls, Hea
         MemberSettings.listenAddresses(configuration).stream()
             .map(at -> InetSocketAddress.createUnresolved(at.host(), at.port()))
             .toList(),
-        peerTls(callers),
+        peerTls(callers, members),
         security,
         new RaftMemory(
             entryBytes,
@@ -75,7 +81,7 @@ public record PeerOptions(Configuration configuration, NodeCertificates tls, Hea
   }
 
   /** Returns the TLS of the links; null if they are plain. */
-  private @Nullable PeerTls peerTls(CallerAddresses callers) {
+  private @Nullable PeerTls peerTls(CallerAddresses callers, MemberCertificates members) {
     List<String> tokens = configuration.value(Settings.CLUSTER_TOKEN);
     boolean allowsPlain = TransitionSettings.allowsPlainPeers(configuration);
     if (PeerLinks.of(configuration) == PeerLinks.TOKEN) {
@@ -86,7 +92,7 @@ public record PeerOptions(Configuration configuration, NodeCertificates tls, Hea
       return null;
     }
     PeerTls certificates =
-        new PeerTls(own.peerKeys(), own.peerTrust(callers), false, allowsPlain, source());
+        new PeerTls(own.peerKeys(), own.peerTrust(callers, members), false, allowsPlain, source());
     // Once certificates are required, the token must not get a node past a list of revocations.
     return allowsPlain && !tokens.isEmpty()
         ? new TokenTls(tokens).beside(certificates)

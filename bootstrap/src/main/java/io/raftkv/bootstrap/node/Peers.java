@@ -16,6 +16,7 @@ import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.join.PeerJoins;
 import io.raftkv.bootstrap.limits.ConnectionMonitor;
 import io.raftkv.bootstrap.tls.CallerAddresses;
+import io.raftkv.bootstrap.tls.MemberCertificates;
 import io.raftkv.bootstrap.tls.NodeCertificates;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -54,10 +55,14 @@ public final class Peers implements ReplicaPeers {
     }
     CallerAddresses callers =
         new CallerAddresses(() -> security.get().checksAddresses(), () -> security.get().hosts());
+    MemberCertificates members = new MemberCertificates(() -> security.get().admittedHosts());
     network =
         new PeerNetwork(
             options.network(
-                callers, () -> security.get().reported(), limits.of(HeapBudget.Buffer.ENTRIES)),
+                callers,
+                members,
+                () -> security.get().reported(),
+                limits.of(HeapBudget.Buffer.ENTRIES)),
             condition::latest);
     network.checkJoinsWith(settings -> security.get().joinRefusal(settings));
     network.setOrigin(directory.mark().origin());

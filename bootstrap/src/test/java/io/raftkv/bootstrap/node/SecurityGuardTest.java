@@ -57,7 +57,9 @@ final class SecurityGuardTest {
   private Cluster cluster() {
     List<Cluster.Member> voters =
         Stream.of("n1", "n2", "n3")
-            .map(name -> new Cluster.Member(name, "", true, "", null, null, 0, 0, 0, null))
+            .map(
+                name ->
+                    new Cluster.Member(name, name + ".test:1", true, "", null, null, 0, 0, 0, null))
             .toList();
     return (Cluster)
         Proxy.newProxyInstance(
@@ -134,6 +136,16 @@ final class SecurityGuardTest {
     start(before);
     String reason = guard(now).rejectionReason();
     assertEquals(missing, reason == null ? null : reason.replaceAll(".*: | \\(.*", ""));
+  }
+
+  @Test
+  void withClientCertificatesOnlyTheHostsOfMembersAreAdmitted() throws IOException {
+    start("--tls --tls.enable-mtls");
+    assertEquals(List.of("n1.test", "n2.test", "n3.test"), members().admittedHosts());
+    reported.put("n2", members().reported().stream().map(one -> one.replace("n3", "n4")).toList());
+    assertEquals(List.of("n1.test", "n2.test", "n3.test", "n4.test"), members().admittedHosts());
+    start("--tls --tls.enable-mtls --tls.peer-names=n1");
+    assertEquals(List.of(), members().admittedHosts());
   }
 
   @Test

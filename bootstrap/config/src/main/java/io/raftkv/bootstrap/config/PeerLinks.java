@@ -41,7 +41,9 @@ public enum PeerLinks {
         .findFirst();
   }
 
-  /** Refuses a port that is open to strangers by an omission, or by a guessable token. */
+  /**
+   * Refuses a port that is open to strangers or clients by an omission, or by a guessable token.
+   */
   static void check(Configuration configuration) throws ConfigException {
     if (!configuration.value(Settings.RAFT_ENABLED)) {
       return;
@@ -58,6 +60,13 @@ public enum PeerLinks {
                 + ", the same on all nodes. To upgrade from 1.3.0, give each upgraded node the new"
                 + " token, and also tls.peer_allow_plain=true if the nodes have no certificates");
       }
+    }
+    if (TlsSettings.sharesCasWithClients(configuration)
+        && configuration.value(TlsSettings.PEER_CLIENT_CERTIFICATE).isPresent()) {
+      throw configuration.error(
+          TlsSettings.PEER_CLIENT_CERTIFICATE,
+          "every client's certificate could act as a node; set tls.peer_names to the common names"
+              + " of the nodes' certificates, or give the nodes their own tls.peer_ca_file");
     }
     Optional<HostPort> exposed = exposedAddress(configuration);
     if (exposed.isPresent() && dependOnToken(configuration) && of(configuration) == PLAIN) {

@@ -179,6 +179,15 @@ public final class TlsSettings {
         && !configuration.value(PEER_SELF_SIGNED);
   }
 
+  /** Returns whether clients have certificates, and no setting tells those from a node's. */
+  public static boolean sharesCasWithClients(Configuration configuration) {
+    return requiresPeerTls(configuration)
+        && configuration.value(Settings.TLS_CLIENTS)
+        && !configuration.value(PEER_SELF_SIGNED)
+        && !trustsSystemCas(configuration)
+        && firstSet(configuration, List.of(PEER_CA_FILE, PEER_NAMES, PEER_HOSTS)).isEmpty();
+  }
+
   /** Returns whether clients and peers see the same certificate, and pass the same checks. */
   public static boolean isShared(Configuration configuration) {
     return securesPeers(configuration)

@@ -24,15 +24,20 @@ record AllowedNames(List<String> commonNames, List<String> hosts) {
     if (!commonNames.isEmpty() && !commonNames.contains(commonName(certificate))) {
       throw new CertificateException("its common name is none of " + commonNames);
     }
-    Collection<List<?>> named =
-        Objects.requireNonNullElse(certificate.getSubjectAlternativeNames(), List.of());
-    if (!hosts.isEmpty()
-        && hosts.stream().noneMatch(host -> named.stream().anyMatch(name -> covers(name, host)))) {
+    if (!hosts.isEmpty() && !namesOneOf(certificate, hosts)) {
       throw new CertificateException("it names none of the hosts " + hosts);
     }
   }
 
-  private static String commonName(X509Certificate certificate) {
+  static boolean namesOneOf(X509Certificate certificate, List<String> hosts)
+      throws CertificateException {
+    Collection<List<?>> named =
+        Objects.requireNonNullElse(certificate.getSubjectAlternativeNames(), List.of());
+    return hosts.stream().anyMatch(host -> named.stream().anyMatch(name -> covers(name, host)));
+  }
+
+  /** Returns the certificate's common name; empty unless it has exactly one. */
+  static String commonName(X509Certificate certificate) {
     RDN[] names =
         X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded())
             .getRDNs(BCStyle.CN);

@@ -123,11 +123,12 @@ public final class NodeTls {
   }
 
   /** Returns the check of other nodes' certificates. Only for a node of a cluster. */
-  public X509ExtendedTrustManager peerTrust(CallerAddresses addresses) {
+  public X509ExtendedTrustManager peerTrust(CallerAddresses addresses, MemberCertificates members) {
     if (swappableTrust == null) {
       throw new IllegalStateException("a node alone has no peers");
     }
-    return new PeerTrust(swappableTrust, files.clientCertificate() == null, addresses, revocations);
+    return new PeerTrust(
+        swappableTrust, files.clientCertificate() == null, addresses, members, revocations);
   }
 
   /** Returns whether this TLS of the peers would take the certificates of these clients. */

@@ -27,6 +27,7 @@ final class PeerTrust extends EngineTrust {
   private final X509ExtendedTrustManager cas;
   private final boolean needsBothUsages;
   private final CallerAddresses addresses;
+  private final MemberCertificates members;
   private final Revocations revocations;
   private final AtomicLong lastWarned = new AtomicLong(System.nanoTime() - WARN_EVERY_NANOS);
 
@@ -39,11 +40,13 @@ final class PeerTrust extends EngineTrust {
       X509ExtendedTrustManager cas,
       boolean needsBothUsages,
       CallerAddresses addresses,
+      MemberCertificates members,
       Revocations revocations) {
     this.revocations = revocations;
     this.cas = cas;
     this.needsBothUsages = needsBothUsages;
     this.addresses = addresses;
+    this.members = members;
   }
 
   private interface Check {
@@ -88,6 +91,7 @@ final class PeerTrust extends EngineTrust {
           if (needsBothUsages) {
             cas.checkServerTrusted(chain, ANY_KEY);
           }
+          members.check(chain[0], engine.getHandshakeSession());
           if (checksAddress) {
             addresses.check(chain[0], InetAddress.ofLiteral(engine.getPeerHost()));
           }

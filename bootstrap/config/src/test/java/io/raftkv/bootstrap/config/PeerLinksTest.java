@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -62,6 +63,14 @@ final class PeerLinksTest {
         line.matches(
             ".*raft.cluster_token.*openssl.*tls.enabled.*tls.peer_enabled=false.*1.3.0.*allow_plain.*"),
         line);
+  }
+
+  @Test
+  void certificatesForCallsMustDifferFromThoseOfClients() {
+    String flags =
+        "--tls --tls.enable-mtls --tls.peer-client-cert-file=a --tls.peer-client-key-file=b";
+    assertTrue(refusal(flags).contains("set tls.peer_names"));
+    assertInstanceOf(ConfigOutcome.Run.class, load(flags + " --tls.peer-names=n1,n2"));
   }
 
   @ParameterizedTest

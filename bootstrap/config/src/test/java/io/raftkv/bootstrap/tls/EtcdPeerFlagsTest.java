@@ -62,7 +62,8 @@ final class EtcdPeerFlagsTest {
 
   private static SSLContext asPeer(NodeTls tls) {
     return TlsContexts.of(
-        tls.peerKeys(), new TrustManager[] {tls.peerTrust(PeerTrustTest.ANY_ADDRESS)});
+        tls.peerKeys(),
+        new TrustManager[] {tls.peerTrust(PeerTrustTest.ANY_ADDRESS, MemberCertificates.ANY)});
   }
 
   private static void callItself(NodeTls tls) throws SSLException {

@@ -216,7 +216,7 @@ final class NodeTlsTest {
     assertEquals(renewed.chain().getFirst(), certificateOf(tls));
     assertEquals(
         "CN=other",
-        tls.peerTrust(PeerTrustTest.ANY_ADDRESS)
+        tls.peerTrust(PeerTrustTest.ANY_ADDRESS, MemberCertificates.ANY)
             .getAcceptedIssuers()[0]
             .getSubjectX500Principal()
             .getName());

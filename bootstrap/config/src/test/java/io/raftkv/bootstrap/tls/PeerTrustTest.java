@@ -37,7 +37,10 @@ final class PeerTrustTest {
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(
         new KeyManager[] {own.keys()},
-        new TrustManager[] {new PeerTrust(AUTHORITY.trust(), true, ANY_ADDRESS, new Revocations())},
+        new TrustManager[] {
+          new PeerTrust(
+              AUTHORITY.trust(), true, ANY_ADDRESS, MemberCertificates.ANY, new Revocations())
+        },
         null);
     return context;
   }
@@ -72,6 +75,34 @@ final class PeerTrustTest {
       assertThrows(SSLException.class, () -> handshake(node, AUTHORITY.context(client)));
       assertEquals(1, log.lines().size(), "repeated attempts are logged once");
       assertTrue(log.lines().getFirst().contains("CN=admin"), log.lines().toString());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "n2, n2.members.test, true",
+    "n2, *.members.test, true",
+    "n2, ::1, true",
+    "n1, new-host.test, true",
+    "ann, laptop.test, false",
+    "ann, , false"
+  })
+  void aCertificateWithBothUsagesMustBeOfAMember(
+      String name, @Nullable String host, boolean passes) {
+    MemberCertificates members = new MemberCertificates(() -> List.of("n2.members.test", "[::1]"));
+    SSLContext server =
+        TlsContexts.of(
+            NODE.keys(),
+            new TrustManager[] {
+              new PeerTrust(AUTHORITY.trust(), true, ANY_ADDRESS, members, new Revocations())
+            });
+    CertificateSpec spec = CertificateSpec.node(name);
+    SSLContext client =
+        withKeys(AUTHORITY.issue(host == null ? spec.forHosts() : spec.forHosts(host)));
+    if (passes) {
+      assertDoesNotThrow(() -> handshake(server, client));
+    } else {
+      assertThrows(SSLException.class, () -> handshake(server, client));
     }
   }
 
@@ -131,7 +162,8 @@ final class PeerTrustTest {
         TlsContexts.of(
             NODE.keys(),
             new TrustManager[] {
-              new PeerTrust(AUTHORITY.trust(), true, addresses, new Revocations())
+              new PeerTrust(
+                  AUTHORITY.trust(), true, addresses, MemberCertificates.ANY, new Revocations())
             });
     CertificateSpec spec = CertificateSpec.node("n2");
     SSLContext client =

@@ -84,7 +84,12 @@ final class TokenTlsTest {
     PeerTls certified =
         new PeerTls(
             CA.issue(CertificateSpec.node("n").withKey(keyKind)).keys(),
-            new PeerTrust(CA.trust(), true, PeerTrustTest.ANY_ADDRESS, new Revocations()),
+            new PeerTrust(
+                CA.trust(),
+                true,
+                PeerTrustTest.ANY_ADDRESS,
+                MemberCertificates.ANY,
+                new Revocations()),
             false,
             false,
             null);
