@@ -32,7 +32,7 @@ SEEDED = $(MVN) -q test -am -Draftkv.quiet=false -Dsurefire.failIfNoSpecifiedTes
 	bench-grpc bench-grpc-quick bench-etcd bench-etcd-quick bench-goals bench-goals-quick test-coverage \
 	test-operations certs raft-cluster raft-cluster-stop docker-up docker-down dist packages lint verify fix clean \
 	build-server build-cli install test-race release test-etcd-suites test-mutations test-damage \
-	bench-sick-nodes bench-zookeeper test-swaps qualify
+	bench-sick-nodes bench-zookeeper bench-token test-swaps qualify
 
 build:              ## build bin/kvstore, bin/kvcli and bin/raftkv, if a source has changed
 	$(MVN) -q -Prun -Draftkv.flags=--version
@@ -141,6 +141,9 @@ bench-encryption: dist  ## compare updates and gets with and without encryption 
 	mkdir -p target && head -c 32 /dev/urandom | base64 >target/benchmark-key
 	SECTIONS="machine control-plane" CASES="update get" DOCS=$(DOCS) \
 	  VARIANT="RAFTKV_ENCRYPTION__KEY=file:$(CURDIR)/target/benchmark-key" bootstrap/benchmarks/run.sh full $(REPORT)
+bench-token: dist   ## compare the CPU time of a put with the cluster token's encryption and without, for four minutes
+	SECTIONS=put-cpu VARIANT="RAFTKV_RAFT__CLUSTER_TOKEN=$$(head -c 32 /dev/urandom | base64)" \
+	  bootstrap/benchmarks/run.sh full $(REPORT)
 test-coverage:      ## run the tests of verify with coverage reports in each module's target/site/jacoco
 	$(MVN) -Pcoverage verify
 dist:               ## build the distribution, a folder and a tar.gz, in bootstrap/target/dist

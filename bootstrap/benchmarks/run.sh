@@ -14,7 +14,7 @@
 #              BASELINE             the distribution with which history-cpu compares
 #              ROUNDS               the rounds of history-cpu, kubernetes, overload and zookeeper
 #              CASES, SIDES         the cases of overload or control-plane; the stores of overload: raftkv, etcd
-#              VARIANT    NAME=value: everyday and control-plane compare RaftKV with this variable and without it
+#              VARIANT    NAME=value: everyday, control-plane and put-cpu compare RaftKV with this variable and without
 #              LOAD       the program in control-plane, if it is built already
 #              DOCS       a document in which the report replaces the text between two marks
 # A section or row that fails is marked in the report. The others still run, and the exit status is 1.
@@ -54,7 +54,7 @@ for name in $sections; do
     history-cpu) [ -x "${BASELINE:-}/bin/kvstore" ] || fail "history-cpu needs another distribution in BASELINE" ;;
     machine | jmh | history | history-watch | zookeeper) ;;
     overload) [ "${SIDES:-}" = raftkv ] || programs="$programs etcd" ;;
-    everyday | control-plane | claims) [ -n "${VARIANT:-}" ] || programs="$programs etcd" ;;
+    everyday | control-plane | claims | put-cpu) [ -n "${VARIANT:-}" ] || programs="$programs etcd" ;;
     *) programs="etcd wrk" ;;
   esac
 done
@@ -75,7 +75,7 @@ case " $sections " in *" kubernetes "*)
   done ;;
 esac
 case " $sections " in *" control-plane "* | *" restart "* | *" overload "* | *" everyday "* | *" claims "* |\
-  *" history"*)
+  *" put-cpu "* | *" history"*)
   [ -n "${LOAD:-}" ] || go build -C bootstrap/benchmarks/control-plane -o "$load" . ||
     fail "cannot build the load of a control plane; install the Go that its go.mod names" ;;
 esac
@@ -109,7 +109,7 @@ section() {
     overload)
       measure overload -XX:TieredStopAtLevel=1 -Draftkv.bench.cases="${CASES:-}" -Draftkv.bench.sides="${SIDES:-}"
       ;;
-    everyday | control-plane | claims)
+    everyday | control-plane | claims | put-cpu)
       measure "$1" -Draftkv.bench.cases="${CASES:-}" -Draftkv.bench.variant="${VARIANT:-}"
       ;;
     history*)

@@ -12,6 +12,7 @@ import io.raftkv.benchmarks.controlplane.HistoryGoals;
 import io.raftkv.benchmarks.controlplane.KubernetesComparison;
 import io.raftkv.benchmarks.controlplane.LargeRestart;
 import io.raftkv.benchmarks.controlplane.OverloadGoals;
+import io.raftkv.benchmarks.controlplane.PutCost;
 import io.raftkv.benchmarks.micro.Microbenchmarks;
 import io.raftkv.benchmarks.report.Effort;
 import io.raftkv.benchmarks.report.Machine;
@@ -47,6 +48,7 @@ public final class Benchmarks {
           case "kubernetes" -> KubernetesComparison.section(effort);
           case "control-plane" -> ControlPlaneComparison.section(effort);
           case "everyday" -> EverydayLoad.section(effort);
+          case "put-cpu" -> PutCost.section(effort);
           case "claims" -> ClaimedRates.section(effort);
           case "one-key" -> OneKeyGoals.section(effort);
           case "shards-goals" -> ShardGoals.section(effort);
