@@ -30,25 +30,25 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Switches TLS and access control on as the manual says, while clients write and read. */
 final class RollingSecurityIT {
   private static final String KEY = "rftkv_of-the-test-of-the-switch";
   private static final String ACCEPTED = "raftkv_plain_connections_accepted_total";
 
-  @RegisterExtension static final Clusters CLUSTERS = new Clusters();
+  @RegisterExtension final Clusters clusters = new Clusters();
   private ClusterProcesses cluster;
   private ClusterTls tls;
   private HttpClient secure;
 
   @BeforeEach
-  void form(@TempDir Path folder) throws IOException {
+  void certify(@TempDir Path folder) throws IOException {
     tls = new ClusterTls(folder);
     secure = NodeClient.connections(tls.client());
-    cluster = CLUSTERS.form(3);
   }
 
   @AfterEach
@@ -56,8 +56,10 @@ final class RollingSecurityIT {
     secure.shutdownNow();
   }
 
-  @Test
-  void noRequestFails() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"", ClusterProcesses.TOKEN})
+  void noRequestFails(String token) throws IOException {
+    cluster = clusters.form(3, "--raft.cluster-token=" + token);
     List<String> grpc =
         cluster.nodes().stream().map(node -> node.addresses().grpcAddress()).toList();
     // The keys of the clients over HTTP are in a shard, the others in the first group.
@@ -69,7 +71,10 @@ final class RollingSecurityIT {
         before.add("http-plain", new HttpContractClient(NodeClient.connections(), urls("http"), 0));
         before.add("grpc-plain", warm(RaftKvClient::builder, grpc));
         restartAll(before, true);
-        assertTrue(sum(ACCEPTED, "port", "peer") > 0, "nodes that had not switched yet");
+        assertEquals(
+            token.isEmpty(),
+            sum(ACCEPTED, "port", "peer") > 0,
+            "nodes that had not switched yet called without TLS, unless they had a token");
         assertTrue(sum("raftkv_plain_connections", "port", "http") > 0);
         assertTrue(sum("raftkv_plain_connections", "port", "grpc") > 0);
         assertTrue(sum("raftkv_auth_attempts_total", "method", "none", "outcome", "success") > 0);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.raftkv.adapters.raft.options.PeerTls;
 import io.raftkv.adapters.raft.rpc.PeerSecurity;
+import io.raftkv.testkit.LogLines;
 import io.raftkv.testkit.tls.CertificateSpec;
 import io.raftkv.testkit.tls.TestCa;
 import io.raftkv.trust.OwnChain;
@@ -66,6 +67,18 @@ final class TokenTlsTest {
   @CsvSource({"old, new", "old, new old"})
   void eachSideChecksTheOther(String one, String other) {
     assertRefusedBothWays(token(one), token(other));
+  }
+
+  @Test
+  void aWrongTokenIsLoggedOnlyNowAndThen() {
+    PeerSecurity node = new PeerSecurity(token("ours"));
+    try (LogLines log = new LogLines(PeerSecurity.class)) {
+      node.handshakeFailed("the first caller", new SSLException("refused"));
+      node.handshakeFailed("the second caller", new SSLException("refused"));
+      assertEquals(
+          List.of("WARN the first caller"),
+          log.lines().stream().map(line -> line.replaceFirst(" does not share.*", "")).toList());
+    }
   }
 
   /** Every caller gets to see the certificate. */

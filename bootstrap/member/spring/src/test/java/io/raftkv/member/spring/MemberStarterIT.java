@@ -20,6 +20,8 @@ import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.NestedExceptionUtils;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 final class MemberStarterIT {
   private static final String KEY = "the-admin-key-of-this-test-and-no-other";
@@ -30,12 +32,15 @@ final class MemberStarterIT {
   static final class Service {}
 
   private ConfigurableApplicationContext run(String... properties) {
+    return application(properties).run();
+  }
+
+  private SpringApplicationBuilder application(String... properties) {
     return new SpringApplicationBuilder(Service.class)
         .properties(
             "raftkv.member.directory=" + directory,
             "raftkv.member.members=a=127.0.0.1:" + LoopbackPort.next())
-        .properties(properties)
-        .run();
+        .properties(properties);
   }
 
   @Test
@@ -54,6 +59,25 @@ final class MemberStarterIT {
       assertEquals(1, context.getBean(RaftKvClient.class).put("a", "1").version());
     }
     assertEquals(MemberHealth.State.CLOSED, member.health().state());
+  }
+
+  /** The token of the property is refused, so the member starts only with that of the variable. */
+  @Test
+  void aVariableGivesTheTokenAndOverridesAProperty() {
+    Map<String, Object> variables =
+        Map.of("RAFTKV_MEMBER_SETTINGS_RAFT_CLUSTER_TOKEN", "q7VdK2sXb9RwE4nGy6TzHc1MfJ8uLa3P");
+    StandardEnvironment environment = new StandardEnvironment();
+    String system = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
+    environment
+        .getPropertySources()
+        .replace(system, new SystemEnvironmentPropertySource(system, variables));
+    String[] properties = {"raftkv.member.name=a", "raftkv.member.settings.raft.cluster_token=x"};
+    Throwable refusal = assertThrows(RuntimeException.class, () -> run(properties));
+    assertTrue(NestedExceptionUtils.getMostSpecificCause(refusal).toString().contains("guessed"));
+    try (ConfigurableApplicationContext context =
+        application(properties).environment(environment).run()) {
+      context.getBean(RaftKvMember.class).ready().join();
+    }
   }
 
   @Test
