@@ -19,6 +19,7 @@ raft:
   # node_id: n1
   # raft_addr: n1.example:7000
   # initial_cluster: n1=n1.example:7000,n2=n2.example:7000,n3=n3.example:7000
+  # cluster_token: ${CLUSTER_TOKEN}    # openssl rand -base64 32, the same on all nodes
 
 auth:
   enabled: false
