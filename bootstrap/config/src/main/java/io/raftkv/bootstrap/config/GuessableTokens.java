@@ -19,7 +19,7 @@ final class GuessableTokens {
   /** The sequences and the words of placeholders. Each also counts backwards. */
   private static final String COMMON =
       "abcdefghijklmnopqrstuvwxyz 01234567890 qwertyuiop asdfghjkl zxcvbnm"
-          + " raftkv cluster token secret password changeme replace example random your";
+          + " cluster token secret password changeme replace example random your raftkv";
 
   private static final int RUNS_MIN = 5;
   private static final Pattern RUN = Pattern.compile("[a-z]+|[A-Z]+|[0-9]+");
