@@ -15,7 +15,7 @@ public final class LinkProbe {
   /** The kinds of link that the other node takes. */
   public enum Link {
     SECURED,
-    /** It refuses this TLS, but takes a plain connection. */
+    /** The node refuses this TLS, but takes a plain connection. */
     PLAIN,
     NONE
   }

@@ -41,7 +41,10 @@ final class RollingSecurityIT {
   private static final String ACCEPTED = "raftkv_plain_connections_accepted_total";
 
   @RegisterExtension final Clusters clusters = new Clusters();
+
+  @SuppressWarnings("NullAway.Init") // the test forms it, with its token
   private ClusterProcesses cluster;
+
   private ClusterTls tls;
   private HttpClient secure;
 
