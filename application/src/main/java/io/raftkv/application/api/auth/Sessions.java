@@ -41,7 +41,7 @@ public interface Sessions {
    */
   CompletableFuture<AccountReply<Session>> refresh(Caller.Known caller);
 
-  /** Revokes the token that the caller sent. */
+  /** Revokes the token that the caller sent, and all others that stem from the same login. */
   CompletableFuture<AccountReply<User>> logout(Caller.Known caller);
 
   /** Returns the caller's own user. */
