@@ -22,7 +22,7 @@ raft:
   # cluster_token: ${CLUSTER_TOKEN}    # openssl rand -base64 32, the same on all nodes
 
 auth:
-  enabled: false
+  enabled: auto                        # without access control, only this machine is served
   # jwt_secret: ${JWT_SECRET}          # at least 32 random bytes, the same on all nodes
   # admin_password: ${ADMIN_PASSWORD}
 
