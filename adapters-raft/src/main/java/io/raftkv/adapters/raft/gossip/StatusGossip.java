@@ -500,8 +500,11 @@ public final class StatusGossip {
   private boolean isExpectedByUnlisted(PeerStatus report) {
     return report.members().contains(identity.nodeId())
         && !report.unavailableReason().equals(ServingState.code(Refusal.REMOVED))
-        && joinState.configured() instanceof StartMode.CreateTogether first
-        && !first.members().containsKey(report.nodeId());
+        && switch (joinState.configured()) {
+          case StartMode.CreateTogether first -> !first.members().containsKey(report.nodeId());
+          case StartMode.CreateAlone _ -> true;
+          case StartMode.Join _, StartMode.ExistingDataOnly _ -> false;
+        };
   }
 
   /**

@@ -115,6 +115,30 @@ public final class ClusterBootstrap {
     }
   }
 
+  /**
+   * Waits for reports before a node without data creates a cluster alone. Blocks.
+   *
+   * @return why the node must not create it, or null
+   */
+  @Nullable String listenAlone(Map<String, String> members) {
+    Duration time = listeningTime(members);
+    LOG.info(
+        "a new cluster is created in {} s, unless another one expects this node", time.toSeconds());
+    long began = System.nanoTime();
+    while (joinState.expectedBy() == null
+        && !serving.isClosed()
+        && System.nanoTime() - began < time.toNanos()) {
+      pause();
+    }
+    String expecting = joinState.expectedBy();
+    return expecting == null
+        ? null
+        : expecting
+            + " belongs to a cluster that expects this node to have data, but its folder is empty;"
+            + " check storage.data_dir, or start the node with raft.join_addr in place of"
+            + " raft.bootstrap";
+  }
+
   static boolean isOfLedOtherCluster(PeerProbe.Response response) {
     return response.report().joined() && StatusGossip.isOfOtherCluster(response.rejectionReason());
   }

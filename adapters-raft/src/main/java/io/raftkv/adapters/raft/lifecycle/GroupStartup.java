@@ -222,7 +222,10 @@ public final class GroupStartup {
         isNamed()
             ? bootstrap.awaitEndOfOtherCluster(member, members)
             : probe.probe(member, members);
-    String objection = objection(result, members.size(), hasData);
+    String objection =
+        !hasData && options.startMode() instanceof StartMode.CreateAlone(boolean listens) && listens
+            ? bootstrap.listenAlone(members)
+            : objection(result, members.size(), hasData);
     if (objection != null) {
       return objection;
     }

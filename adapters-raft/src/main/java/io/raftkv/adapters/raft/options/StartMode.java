@@ -32,8 +32,18 @@ public sealed interface StartMode {
     }
   }
 
-  /** The node creates a cluster of its own, which other nodes can join later. */
-  record CreateAlone() implements StartMode {}
+  /**
+   * The node creates a cluster of its own, which other nodes can join later.
+   *
+   * @param listensFirst whether a node without data first waits for reports of other nodes. It then
+   *     refuses to start if it is a member of their cluster, and has only lost its disk
+   */
+  record CreateAlone(boolean listensFirst) implements StartMode {
+    /** Creates the mode in which the node creates its cluster at once. */
+    public CreateAlone() {
+      this(false);
+    }
+  }
 
   /** The node waits until an existing cluster admits it as a member. */
   record Join() implements StartMode {}

@@ -171,6 +171,24 @@ final class ClusterCreationTest {
   }
 
   @Test
+  void firstNodeThatHasLostItsDiskCreatesNoEmptyClusterBesideItsOwn() throws IOException {
+    StartMode alone = new StartMode.CreateAlone(true);
+    assertInstanceOf(LogStart.Ready.class, nodes.start("n1", alone).start());
+    nodes.leader();
+    nodes.start("n2", new StartMode.Join());
+    assertEquals(
+        new ChangeReply.Done("n2"),
+        nodes.get("n1").node().cluster().join(new JoinRequest("n2", nodes.address("n2"))).join());
+    TestNodes.await("n2 serves", () -> nodes.get("n2").node().unavailableReason() == null);
+    nodes.stop("n1");
+    wipe("n1");
+
+    String reason = refusal("n1", alone);
+
+    assertTrue(reason.startsWith("n2 belongs to a cluster that expects this node"), reason);
+  }
+
+  @Test
   void nodeThatIsItselfJoiningSendsANewcomerOnWithoutWaitingForALeader() throws Exception {
     nodes.start("n1", new StartMode.Join());
     var reply = nodes.get("n1").node().cluster().join(new JoinRequest("n2", nodes.address("n2")));
