@@ -4,7 +4,6 @@ import io.raftkv.client.RaftKvClient;
 import io.raftkv.client.WatchListener;
 import io.raftkv.client.WatchQuery;
 import io.raftkv.client.WatchSignal;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -164,14 +163,13 @@ final class ImportRefresher implements ApplicationListener<ApplicationReadyEvent
     private void compare() {
       isDue.set(false);
       try {
-        List<String> doubts = new ArrayList<>();
-        List<ImportedProperties> now = ImportedProperties.read(prefix, client, doubts::add);
+        String text = "";
+        List<ImportedProperties> now = ImportedProperties.read(prefix, client);
         if (!prefix.isOptional() && now.stream().allMatch(each -> each.getSource().isEmpty())) {
-          doubts.add(name + " has no keys any more; keeping its properties");
+          text = name + " has no keys any more; keeping its properties";
         } else {
           update(now.stream().filter(each -> each.isActive(context.getEnvironment())).toList());
         }
-        String text = String.join("; ", doubts);
         if (!text.isEmpty() && !text.equals(warning)) {
           LOG.warn(text);
         }

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -44,11 +43,12 @@ final class ImportedProperties extends MapPropertySource {
   /**
    * Reads the documents of a prefix in their order. The first one has no condition, and may have no
    * properties. So it stays in the environment whatever the keys are.
+   *
+   * @throws IllegalStateException if two keys give one property different values
    */
-  static List<ImportedProperties> read(
-      PrefixImport.Prefix prefix, RaftKvClient client, Consumer<String> warn) {
+  static List<ImportedProperties> read(PrefixImport.Prefix prefix, RaftKvClient client) {
     SortedMap<Integer, ImportedProperties> documents = new TreeMap<>();
-    Map<String, String> keysByName = new HashMap<>();
+    Map<String, Entry> entriesByName = new HashMap<>();
     for (Entry entry : client.stream(RangeQuery.prefix(prefix.text())).toList()) {
       String key = entry.key().utf8().substring(prefix.text().length());
       Matcher folder = DOCUMENT.matcher(key);
@@ -58,16 +58,14 @@ final class ImportedProperties extends MapPropertySource {
           .computeIfAbsent(
               number, unused -> new ImportedProperties(prefix.sourceName(number), prefix))
           .add(rest, entry.utf8());
-      String other = keysByName.put(number + " " + nameOf(rest), key);
-      if (other != null) {
-        warn.accept(
+      Entry other = entriesByName.put(number + " " + nameOf(rest), entry);
+      if (other != null && !other.value().equals(entry.value())) {
+        throw new IllegalStateException(
             "the keys "
-                + other
+                + other.key().utf8()
                 + " and "
-                + key
-                + " of "
-                + prefix
-                + " are one property; the second one counts");
+                + entry.key().utf8()
+                + " are one property, but have different values; delete one of them");
       }
     }
     ImportedProperties first = documents.get(0);

@@ -121,7 +121,7 @@ final class PrefixImport
     }
     List<ImportedProperties> documents;
     try (RaftKvClient client = prefix.store.clientBuilder().build()) {
-      documents = ImportedProperties.read(prefix, client, log::warn);
+      documents = ImportedProperties.read(prefix, client);
     } catch (RaftKvException e) {
       if (!prefix.optional) {
         throw new IllegalStateException("cannot import " + prefix + ": " + e.getMessage(), e);

@@ -314,6 +314,7 @@ final class StarterTest {
       HealthIndicator indicator = context.getBean(HealthIndicator.class);
       put("app/shop.colour", "red");
       await(() -> indicator.health().toString().contains("are one property"));
+      assertRefused("are one property", "spring.config.import=raftkv:app/");
       delete("app/");
       await(() -> indicator.health().toString().contains("has no keys any more"));
       assertEquals("blue", context.getEnvironment().getProperty("shop.colour"));
