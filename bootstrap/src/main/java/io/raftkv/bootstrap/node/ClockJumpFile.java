@@ -5,10 +5,12 @@ import io.raftkv.adapters.storage.directory.MarkerFile;
 import io.raftkv.application.clock.StoreClock;
 import io.raftkv.bootstrap.problem.IoReason;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The file that tells the next start of a jump of the clocks that is still in doubt. That start
@@ -26,16 +28,39 @@ final class ClockJumpFile {
     this.clock = clock;
   }
 
+  /** Returns why a node must not start with the file in this folder, or null. Blocks. */
+  static @Nullable String rejectionReason(Path dataFolder) {
+    Path file = dataFolder.resolve(DataDirectory.CLOCK_JUMP);
+    try {
+      var _ = read(file);
+      return null;
+    } catch (IOException e) {
+      return "the last run doubted a jump of the clock, and "
+          + file
+          + " cannot be read ("
+          + IoReason.of(e)
+          + "); keys could expire early, so make sure that the clock is right, then delete that file";
+    }
+  }
+
+  /** Returns the stored jump in milliseconds; 0 if there is none. */
+  private static long read(Path file) throws IOException {
+    try {
+      return Files.exists(file) ? Long.parseLong(MarkerFile.read(file, "").strip()) : 0;
+    } catch (NumberFormatException e) {
+      throw new IOException("it has no number", e);
+    }
+  }
+
   /** Gives the clock the jump of the last run, if there was one. Blocks. */
   synchronized void resume() {
     try {
-      if (Files.exists(file)) {
-        stored = -1;
-        stored = Long.parseLong(MarkerFile.read(file, "").strip());
-        clock.resume(stored);
-      }
-    } catch (IOException | NumberFormatException e) {
-      LOG.warn("keys may expire early, since {} cannot be read: {}", file, e.getMessage());
+      stored = read(file);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e); // the start has read the file before
+    }
+    if (stored != 0) {
+      clock.resume(stored);
     }
   }
 

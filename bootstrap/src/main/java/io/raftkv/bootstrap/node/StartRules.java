@@ -8,6 +8,7 @@ import io.raftkv.adapters.storage.directory.Purpose;
 import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.MemberSettings;
+import io.raftkv.bootstrap.config.PeerLinks;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.problem.IoReason;
 import java.io.IOException;
@@ -33,7 +34,7 @@ final class StartRules {
         String name = configuration.value(Settings.NODE_ID);
         String address = configuration.value(Settings.RAFT_ADDR).toString();
         yield members.isEmpty() || address.equals(members.get(name))
-            ? null
+            ? ClockJumpFile.rejectionReason(directory.path())
             : "%s was converted for the members %s, but this node is %s=%s; correct its name or address, or run raftkv convert again with --initial-cluster"
                 .formatted(directory.path(), members, name, address);
       }
@@ -63,8 +64,11 @@ final class StartRules {
       return new StartMode.CreateTogether(
           members, joins, configuration.value(MemberSettings.CLUSTER_NAME) + converted.origin());
     }
+    // Only nodes on other machines can outlive this node's disk.
+    boolean mayHavePeers =
+        PeerLinks.exposedAddress(configuration).isPresent() && !configuration.isOfEtcd();
     return configuration.value(Settings.BOOTSTRAP)
-        ? new StartMode.CreateAlone()
+        ? new StartMode.CreateAlone(mayHavePeers)
         : new StartMode.ExistingDataOnly();
   }
 
