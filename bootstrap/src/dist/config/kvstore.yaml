@@ -147,7 +147,7 @@
 #  log_format: json                # if not set, text on a terminal
 #  audit_file: ""
 #  metrics_enabled: true
-#  metrics_auth: false             # true: /metrics needs credentials; if left out, only with tenants
+#  metrics_auth: auto              # true: /metrics needs credentials; auto: only with tenants
 #  ui_enabled: true                # the web console, at /ui
 #  log_outputs: stdout
 #  log_file_bytes: 0

@@ -387,9 +387,9 @@ interface EndpointModule {
   }
 
   private static MetricsAuth metricsAuth(Configuration configuration) {
-    if (!configuration.isSet(Settings.METRICS_AUTH)) {
-      return MetricsAuth.WITH_TENANTS;
-    }
-    return configuration.value(Settings.METRICS_AUTH) ? MetricsAuth.ALWAYS : MetricsAuth.NEVER;
+    return configuration
+        .value(Settings.METRICS_AUTH)
+        .map(always -> always ? MetricsAuth.ALWAYS : MetricsAuth.NEVER)
+        .orElse(MetricsAuth.WITH_TENANTS);
   }
 }

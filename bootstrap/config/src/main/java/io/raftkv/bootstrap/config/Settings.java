@@ -413,12 +413,12 @@ public final class Settings {
       TABLE.own(
           "observability.metrics_enabled", SettingType.BOOL, "true", "serve metrics at /metrics");
 
-  public static final Setting<Boolean> METRICS_AUTH =
+  public static final Setting<Optional<Boolean>> METRICS_AUTH =
       TABLE.shared(
           "observability.metrics_auth",
-          SettingType.BOOL,
-          "false",
-          "require credentials for /metrics too, if auth.enabled is true; if left out, they are required while some user has a root");
+          SettingType.BOOL.orAuto(),
+          "auto",
+          "with access control, require credentials for /metrics too; auto requires them while some user has a root");
 
   public static final Setting<Boolean> UI_ENABLED =
       TABLE.own(

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
@@ -46,8 +47,8 @@ public final class SharedSettings {
 
   /** Returns whether a setting only spells out what its default {@code auto} means. */
   private static boolean isImplied(Setting<?> setting, Configuration configuration) {
-    if (setting.equals(Settings.AUTH_ENABLED)) {
-      return SecuritySettings.leavesAuthOut(configuration);
+    if (setting.equals(Settings.AUTH_ENABLED) || setting.equals(Settings.METRICS_AUTH)) {
+      return configuration.value(setting).equals(Optional.empty());
     }
     return setting.equals(TlsSettings.PEER_ENABLED)
         && TlsSettings.securesPeers(configuration) == configuration.value(Settings.TLS_ENABLED);

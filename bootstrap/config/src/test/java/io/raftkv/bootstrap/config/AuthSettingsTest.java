@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,7 +53,7 @@ final class AuthSettingsTest {
     assertEquals(Duration.ofHours(1), configuration.value(Settings.TOKEN_EXPIRY));
     assertEquals("", configuration.value(Settings.ADMIN_KEY));
     assertEquals("", configuration.value(Settings.ADMIN_PASSWORD));
-    assertFalse(configuration.value(Settings.METRICS_AUTH));
+    assertEquals(Optional.empty(), configuration.value(Settings.METRICS_AUTH));
     assertEquals(List.of(), run(Map.of("RAFTKV_AUTH__JWT_SECRET", "")).value(Settings.JWT_SECRET));
   }
 
@@ -76,7 +77,7 @@ final class AuthSettingsTest {
     assertEquals(Duration.ofMinutes(15), configuration.value(Settings.TOKEN_EXPIRY));
     assertEquals("sixteen characters", configuration.value(Settings.ADMIN_KEY));
     assertEquals(" of the file, ", configuration.value(Settings.ADMIN_PASSWORD));
-    assertTrue(configuration.value(Settings.METRICS_AUTH));
+    assertEquals(Optional.of(true), configuration.value(Settings.METRICS_AUTH));
   }
 
   @ParameterizedTest
