@@ -6,7 +6,7 @@ if [ -f /etc/raftkv/restore/identity ]; then
   set -- "$@" --identity=/etc/raftkv/restore/identity
 fi
 if [ "$task" = check ]; then
-  raftkv restore "$@" --dry-run >/tmp/report
+  raftkv restore "$@" --data-dir=/tmp/unwritten --dry-run >/tmp/report
   head -n 1 /tmp/report >/dev/termination-log
   exit
 fi

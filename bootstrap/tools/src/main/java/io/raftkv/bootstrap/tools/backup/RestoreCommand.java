@@ -151,10 +151,10 @@ public final class RestoreCommand implements Callable<Integer> {
 
   private Backup open(@Nullable Path folder, boolean isForCluster) throws IOException {
     if (!moment.isGiven()) {
-      if (!dryRun && backupOptions.archive(from).isPresent()) {
+      if (dataDir != null && backupOptions.archive(from).isPresent()) {
         throw ToolException.failed(
             from
-                + " has a continuous backup, whose later writes a full backup lacks; add --to latest, or name a full backup by --from "
+                + " has a continuous backup, whose later writes a full backup lacks; add --to latest or --to TIME, or name a full backup by --from "
                 + from
                 + "/NAME (raftkv backups lists them)");
       }
