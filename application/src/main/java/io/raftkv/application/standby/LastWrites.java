@@ -173,11 +173,9 @@ final class LastWrites {
       try {
         ChangeBatch batch = missing(state.peer());
         if (hasLastWrites(batch) && clusterAgrees(state.peer())) {
-          // A stalled backup may end with a demotion that was undone. Progress disproves that even
-          // if the clocks differ.
-          if (batch.completeMillis() > firstMillis
-              || groups.environment().clock().millis() - batch.completeMillis()
-                  < DEMOTION_AGE_MAX.toMillis()) {
+          // A backup may end with a demotion that was undone. The primary's own word disproves
+          // that, or else news that it has written since this request.
+          if (batch.completeMillis() > firstMillis || (asksPrimary() && isRecent(batch))) {
             return null;
           }
           firstMillis = batch.completeMillis();
@@ -211,6 +209,15 @@ final class LastWrites {
       isRecent = missing(batch.storeId()).completeMillis() > batch.completeMillis();
     }
     return isRecent;
+  }
+
+  private boolean asksPrimary() {
+    return !follower.source().isArchive() || follower.source().cluster() != null;
+  }
+
+  private boolean isRecent(ChangeBatch batch) {
+    return groups.environment().clock().millis() - batch.completeMillis()
+        < DEMOTION_AGE_MAX.toMillis();
   }
 
   /** Asks the primary itself, since its backup may end with a demotion that was just undone. */

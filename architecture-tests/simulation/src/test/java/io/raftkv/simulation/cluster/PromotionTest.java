@@ -30,6 +30,7 @@ import io.raftkv.simulation.engine.RareEvent;
 import io.raftkv.testkit.Seeds;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -488,6 +489,57 @@ class PromotionTest {
     sites.switchTo(sites.west);
     sites.rest();
     sites.checkWrites(sites.west, Long.MAX_VALUE);
+  }
+
+  /** A continuous backup that gets nothing after the news of a demotion. */
+  private record StalledArchive(SimulatedPeerSite peer, List<ChangeLog.Reply> last)
+      implements ChangeSource {
+    @Override
+    public Backup base(long storeId) throws IOException {
+      return peer.base(storeId);
+    }
+
+    @Override
+    public ChangeLog.Reply read(long storeId, ChangePosition after) throws IOException {
+      peer.own().sleep(Duration.ofMillis(100));
+      ChangeLog.Reply reply = last.isEmpty() ? peer.read(storeId, after) : last.getFirst();
+      if (reply instanceof ChangeLog.Reply.Read(ChangeBatch batch)
+          && batch.end() == ChangeBatch.End.FINAL
+          && batch.records().isEmpty()) {
+        last.add(reply);
+      }
+      return reply;
+    }
+
+    @Override
+    public boolean isArchive() {
+      return true;
+    }
+
+    @Override
+    public Demotion demote(long storeId, long successor) {
+      return Demotion.IMPOSSIBLE;
+    }
+  }
+
+  @Test
+  void aDemotionThatWasJustTakenBackAllowsNoPlannedPromotion() {
+    new Sites(1, true)
+        .play(
+            sites -> {
+              sites.isWriting = false;
+              List<ChangeLog.Reply> last = new ArrayList<>();
+              sites.repoint(
+                  sites.west,
+                  process -> new StalledArchive(new SimulatedPeerSite(process, sites.east), last));
+              var _ = once(sites.east, standby -> standby.demote(0, 0));
+              sites.operator.sleep(Duration.ofSeconds(3));
+              assertFalse(last.isEmpty(), "the backup shows the demotion");
+              var _ = once(sites.east, standby -> standby.promote(Standby.Promotion.FORCED));
+              assertAdvises(
+                  "its continuous backup has stopped",
+                  once(sites.west, standby -> standby.promote(Standby.Promotion.PLANNED)));
+            });
   }
 
   @Test
