@@ -113,11 +113,11 @@ public final class AdminBootstrap {
 
   /** Returns whether there is no admin, and another user has the first user's name. */
   public boolean isBlocked() {
-    return !secrets.reset()
-        && readGate.hasCaughtUp()
-        && authState.get().user(ADMIN) instanceof User user
-        && (!user.isAdmin() || user.disabled())
-        && !authState.get().hasAdmin();
+    if (secrets.reset() || !readGate.hasCaughtUp()) {
+      return false;
+    }
+    User user = authState.get().user(ADMIN);
+    return user != null && (!user.isAdmin() || user.disabled()) && !authState.get().hasAdmin();
   }
 
   /** Returns whether the first user still has the default password. */

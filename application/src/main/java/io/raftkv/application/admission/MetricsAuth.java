@@ -4,7 +4,7 @@ package io.raftkv.application.admission;
 public enum MetricsAuth {
   ALWAYS,
 
-  /** While some user has a root, because the totals show one tenant what the others do. */
+  /** Credentials are needed while some user has a root: the totals show what other tenants do. */
   WITH_TENANTS,
 
   NEVER

@@ -71,11 +71,7 @@ public final class AccountProblems {
               "you have as many API keys, or as large scopes in them, as a user may have; revoke one first");
       case PASSWORD_CHANGED ->
           conflict("password_changed", "the password was changed meanwhile; log in again");
-      case USER_CHANGED ->
-          new Problem(
-              Kind.PRECONDITION_FAILED,
-              "user_changed",
-              "somebody has changed the user meanwhile, so nothing was done; read the user again");
+      case USER_CHANGED -> userChanged();
       case SCOPED_ADMIN ->
           Problems.invalid(
               "scoped_admin", "an admin reaches all keys: give no scopes, or another role");
@@ -116,6 +112,13 @@ public final class AccountProblems {
     return conflict(
         "auth_disabled",
         "access control is off at this server; start it with --auth and auth.jwt_secret to have users");
+  }
+
+  private static Problem userChanged() {
+    return new Problem(
+        Kind.PRECONDITION_FAILED,
+        "user_changed",
+        "somebody has changed the user meanwhile, so nothing was done; read the user again");
   }
 
   private static Problem conflict(String code, String message) {

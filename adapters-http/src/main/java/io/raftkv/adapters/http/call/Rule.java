@@ -18,7 +18,7 @@ public enum Rule {
   MANAGE_ACCESS(Action.MANAGE_ACCESS),
   MANAGE_CLUSTER(Action.MANAGE_CLUSTER),
   COPY_STATE(Action.COPY_STATE),
-  /** As {@link #COPY_STATE}, but with {@code consistency=stale} the check needs no quorum. */
+  /** The rule {@link #COPY_STATE}, whose check needs no quorum with {@code consistency=stale}. */
   BACKUP(Action.COPY_STATE),
   READ_CHANGES(Action.READ_CHANGES),
   DEBUG(Action.DEBUG),

@@ -31,7 +31,7 @@ final class HttpTlsDetection {
   /** The header as far as it has arrived, with its known length as the limit; null if none. */
   private @Nullable ByteBuffer header;
 
-  /** What the first bytes have shown. */
+  /** The kind of connection that the first bytes have shown. */
   record Found(boolean isTls, boolean isProxied) {}
 
   private HttpTlsDetection(StreamConnection tcp, long silenceMillis, Consumer<Found> serve) {

@@ -25,7 +25,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What callers with different rights see of a node's alarms. */
+/** Tests what callers with different rights see of a node's alarms. */
 final class StatusFilterTest {
   private static final List<Alarm> ALARMS =
       List.of(

@@ -97,15 +97,18 @@ final class BackupMonitor {
     if (hasTarget
         && (attempt == null
             || (reply != null && context.now().isAfter(attempt.began().plus(RETRY))))) {
-      // The trigger of a standby asks for the standby's own state.
-      String path =
-          reply != null && reply.text("code").equals("standby")
-              ? PATH + "?consistency=stale"
-              : PATH;
-      cache.backup = new Attempt(purpose, context.now(), leader.call("POST", path, null, LONGEST));
+      cache.backup =
+          new Attempt(purpose, context.now(), leader.call("POST", pathAfter(reply), null, LONGEST));
     }
     failure = cache.backupFailure != null ? cache.backupFailure : failure;
     return state;
+  }
+
+  /** Returns the path of the next attempt. The trigger of a standby asks for its own state. */
+  private static String pathAfter(@Nullable Reply earlier) {
+    return earlier != null && earlier.text("code").equals("standby")
+        ? PATH + "?consistency=stale"
+        : PATH;
   }
 
   /**

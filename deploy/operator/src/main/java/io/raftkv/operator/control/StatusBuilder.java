@@ -155,19 +155,7 @@ record StatusBuilder(PlannerInput input, Step step, boolean serves, List<Problem
     if (check != null && check.current() && check.problem() != null && check.problem().lasts()) {
       problems.add(Problem.Kind.RESTORE.because(check.problem().message()));
     }
-    Stream.concat(serving().where(node -> !isDismissed(node)).stream(), forming().nodes().stream())
-        .filter(
-            node ->
-                node.problem() != null
-                    && (node.problem().lasts()
-                        || node.isUnchangedFor(
-                            node.problem().kind() == Problem.Kind.UNREACHABLE ? ELECTION : SLOW,
-                            input.now())))
-        .sorted(Comparator.comparing(node -> !Objects.requireNonNull(node.problem()).lasts()))
-        .forEach(
-            node ->
-                problems.add(
-                    Objects.requireNonNull(node.problem()).kind().because(describe(node))));
+    problems.addAll(problemsOfNodes());
     serving()
         .unknownMembers()
         .forEach(
@@ -181,6 +169,22 @@ record StatusBuilder(PlannerInput input, Step step, boolean serves, List<Problem
       problems.add(STORED_DEFAULT);
     }
     return problems;
+  }
+
+  /** Returns the problems of nodes that will last, followed by those that have lasted. */
+  private List<Problem> problemsOfNodes() {
+    return Stream.concat(
+            serving().where(node -> !isDismissed(node)).stream(), forming().nodes().stream())
+        .filter(
+            node ->
+                node.problem() != null
+                    && (node.problem().lasts()
+                        || node.isUnchangedFor(
+                            node.problem().kind() == Problem.Kind.UNREACHABLE ? ELECTION : SLOW,
+                            input.now())))
+        .sorted(Comparator.comparing(node -> !Objects.requireNonNull(node.problem()).lasts()))
+        .map(node -> Objects.requireNonNull(node.problem()).kind().because(describe(node)))
+        .toList();
   }
 
   /**

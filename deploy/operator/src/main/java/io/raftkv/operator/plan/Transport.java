@@ -49,7 +49,7 @@ public enum Transport {
   public static Transport of(String mode) {
     return Stream.of(values())
         .filter(transport -> mode.startsWith(transport.word))
-        .max(Comparator.comparing(transport -> transport.word.length()))
+        .max(Comparator.comparingInt(transport -> transport.word.length()))
         .orElse(PLAIN);
   }
 

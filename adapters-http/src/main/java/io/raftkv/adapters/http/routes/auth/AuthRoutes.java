@@ -12,7 +12,9 @@ public final class AuthRoutes {
 
   public static void addTo(Routes routes, UseCases useCases) {
     addAccounts(routes, new AccountRoutes(useCases.sessions()));
-    addUsers(routes, new UserRoutes(useCases.accounts(), useCases.roles()));
+    UserRoutes users = new UserRoutes(useCases.accounts(), useCases.roles());
+    addUsers(routes, users);
+    addUserParts(routes, users);
     addRoles(routes, new RoleRoutes(useCases.roles()));
     addApiKeys(routes, new ApiKeyRoutes(useCases.accounts()));
   }
@@ -77,7 +79,11 @@ public final class AuthRoutes {
                     Methods.DELETE,
                     Rule.MANAGE_ACCESS,
                     "delete a user and its API keys",
-                    users::delete))
+                    users::delete));
+  }
+
+  private static void addUserParts(Routes routes, UserRoutes users) {
+    routes
         .add(
             Route.at("/auth/users/{id}/role")
                 .ofAccounts()

@@ -184,8 +184,8 @@ final class AccountRoutesTest extends LockedTestCase {
     assertEquals(201, send("POST", "/auth/roles", "{\"name\":\"app\"}", AS_ADMIN).status());
     String ann = pathOf("ann");
     JsonNode before = json(get(ann, AS_ADMIN));
-    String etag = get(ann, AS_ADMIN).header("ETag");
-    assertEquals(etag, before.required("etag").asText());
+    String etag = before.required("etag").asText();
+    assertEquals(etag, get(ann, AS_ADMIN).header("ETag"));
 
     assertError(400, "scoped_admin", patch(ann, "{'named_roles':['app'],'role':'admin'}", etag));
     assertError(404, "role_not_found", patch(ann, "{'named_roles':['x'],'role':'write'}", etag));

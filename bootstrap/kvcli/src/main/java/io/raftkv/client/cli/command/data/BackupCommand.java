@@ -31,7 +31,7 @@ public final class BackupCommand implements Runnable {
   /** A node without a quorum waits twice for a leader before it refuses. */
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /** For a stale backup, the node also waits for the silent replicas of shards. */
+  /** The timeout of a stale backup, for which the node also waits for silent replicas. */
   private static final Duration STALE_TIMEOUT = Duration.ofMinutes(2);
 
   private final CliContext cli;
