@@ -1,6 +1,7 @@
 package io.raftkv.application.admission;
 
 import io.raftkv.application.api.admin.Alarm;
+import io.raftkv.application.api.admin.AlarmCode;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.HistoryReach;
 import io.raftkv.application.api.admin.Leadership;
@@ -12,7 +13,6 @@ import io.raftkv.application.api.auth.AccessControl;
 import io.raftkv.application.api.kv.PageQuery;
 import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.application.api.kv.ReadConsistency;
-import io.raftkv.application.health.AlarmCode;
 import io.raftkv.application.port.Scheduler;
 import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.key.Key;

@@ -1,6 +1,7 @@
 package io.raftkv.application.health;
 
 import io.raftkv.application.api.admin.Alarm;
+import io.raftkv.application.api.admin.AlarmCode;
 import io.raftkv.application.port.ServerLog;
 import java.time.InstantSource;
 import java.util.Comparator;

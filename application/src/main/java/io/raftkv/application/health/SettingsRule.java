@@ -1,5 +1,6 @@
 package io.raftkv.application.health;
 
+import io.raftkv.application.api.admin.AlarmCode;
 import io.raftkv.application.api.admin.Cluster.Member;
 import io.raftkv.application.api.admin.NodeCondition;
 import java.time.Duration;

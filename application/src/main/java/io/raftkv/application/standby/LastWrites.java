@@ -211,7 +211,7 @@ final class LastWrites {
     return isRecent;
   }
 
-  private boolean asksPrimary() {
+  private boolean asksPrimary() throws IOException {
     return !follower.source().isArchive() || follower.source().cluster() != null;
   }
 

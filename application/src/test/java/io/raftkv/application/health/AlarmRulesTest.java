@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.api.admin.Alarm;
+import io.raftkv.application.api.admin.AlarmCode;
 import io.raftkv.application.api.admin.Cluster.Member;
 import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.api.admin.NodeStatus;

@@ -1,11 +1,11 @@
 package io.raftkv.bootstrap.node;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.raftkv.application.api.admin.AlarmCode;
 import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.api.admin.Standby;
 import io.raftkv.application.batching.WriteTurns;
 import io.raftkv.application.fairness.Fairness;
-import io.raftkv.application.health.AlarmCode;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;

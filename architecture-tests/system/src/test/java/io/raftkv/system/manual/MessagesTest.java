@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.raftkv.application.health.AlarmCode;
+import io.raftkv.application.api.admin.AlarmCode;
 import io.raftkv.bootstrap.config.Setting;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.client.cli.KvCli;

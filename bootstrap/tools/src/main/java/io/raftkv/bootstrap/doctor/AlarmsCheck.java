@@ -1,6 +1,6 @@
 package io.raftkv.bootstrap.doctor;
 
-import io.raftkv.application.health.AlarmCode;
+import io.raftkv.application.api.admin.AlarmCode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -22,7 +22,7 @@ record StandbyCheck(Configuration settings) implements Check {
             SUBJECT,
             "unless this site is the primary, its clients must ask for stale reads and backups, or know the other site too"));
     if (!EncryptionSettings.isPlainByDefault(settings)) {
-      return findings;
+      return List.copyOf(findings);
     }
     if (settings.value(StandbySettings.IDENTITY_FILE).isPresent()) {
       findings.add(
@@ -36,6 +36,6 @@ record StandbyCheck(Configuration settings) implements Check {
               SUBJECT,
               "this site follows only a primary that does not encrypt; for any other, set encryption.key or encryption.enabled: false"));
     }
-    return findings;
+    return List.copyOf(findings);
   }
 }

@@ -1,4 +1,4 @@
-package io.raftkv.application.health;
+package io.raftkv.application.api.admin;
 
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
