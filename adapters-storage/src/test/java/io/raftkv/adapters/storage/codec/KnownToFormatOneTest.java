@@ -88,7 +88,8 @@ final class KnownToFormatOneTest {
         "TooManyClients",
         "TxnApplied",
         "Written");
-    assertEquals(20, AccessRefusal.values().length); // from 11 on only for named roles
+    // From the 11th on, they are only for named roles and for updates of users.
+    assertEquals(21, AccessRefusal.values().length);
     assertEquals(10, Denial.values().length); // the 10th needs authentication enabled
   }
 }

@@ -33,8 +33,8 @@ final class NewerFormatTest {
   @Test
   void newerEntryIsRefused() throws IOException {
     SegmentBytes segment = CraftedFolder.entries(1, 1);
-    folder.segment(1, segment.record(2, 1, new byte[] {13, 0}).bytes());
-    folder.assertNewer("entry 2 in " + CraftedFolder.path(1), 13, 12);
+    folder.segment(1, segment.record(2, 1, new byte[] {14, 0}).bytes());
+    folder.assertNewer("entry 2 in " + CraftedFolder.path(1), 14, 13);
   }
 
   @Test
@@ -49,7 +49,7 @@ final class NewerFormatTest {
   void newerSnapshotIsRefused() throws IOException {
     folder.segment(1, CraftedFolder.entries(1, 4).bytes()).snapshot(2).snapshot(3);
     String name = CraftedFolder.snapshotName(3);
-    folder.file("snapshots", name, with(folder.bytes("snapshots", name), 7, (char) 19, 72));
-    folder.assertNewer("snapshots/" + name, 19, 18);
+    folder.file("snapshots", name, with(folder.bytes("snapshots", name), 7, (char) 20, 72));
+    folder.assertNewer("snapshots/" + name, 20, 19);
   }
 }

@@ -393,7 +393,6 @@ final class CommandAdviceIT {
           serve ~/e; standby follow | standby.peer or standby.from | serve ~/e PEER; ^
           shared put k v; serve ~/e; put k v; serve ~/e --standby.peer=http://SHARED; standby follow | set standby.api_key | serve ~/e PEER; ^ --discard --yes
           serve ~/e CONTINUOUS; put k v; await LATEST; raftkv restore --from ~/to --data-dir ~/r | add --to latest | ^ --to latest
-          serve ~/e CONTINUOUS; put k v; await LATEST; raftkv restore --from ~/to --data-dir ~/r --dry-run | add --to latest | ^ --to latest
           serve ~/e; user list | with an auth.jwt_secret | serve ~/e AUTH; ^
           serve ~/e --backup.to=~/to; put k v; POST /admin/backups; LATEST | with backup.continuous | serve ~/e CONTINUOUS; await ^
           serve ~/e --backup.to=~/to; put k v; POST /admin/backups; serve ~/f --standby.from=~/to; standby follow | set backup.continuous | serve ~/e CONTINUOUS; await LATEST; serve ~/f --standby.from=~/to; ^; await get --stale k

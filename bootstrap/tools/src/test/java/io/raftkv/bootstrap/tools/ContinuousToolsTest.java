@@ -92,7 +92,8 @@ final class ContinuousToolsTest {
         "--initial-cluster=n1=127.0.0.1:1");
     assertEnds(
         0, "This is the state of 2026-12-29T18:26:13.211Z", "restore", data + 2, "--to=latest");
-    assertEnds(0, "restore with --to latest", "restore", data + 3);
+    assertEnds(1, "add --to latest", "restore", data + 3);
+    assertEnds(1, "add --to latest", "restore", data + 3, "--dry-run");
     assertEnds(
         0,
         "--to reaches 2026-12-29T18:26:01.554Z to 2026-12-29T18:26:13.210Z",
