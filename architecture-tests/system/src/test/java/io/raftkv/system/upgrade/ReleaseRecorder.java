@@ -398,6 +398,12 @@ final class ReleaseRecorder {
     post(client, key, "/admin/compact", "{\"revision\":3}");
   }
 
+  /** Returns the header of a new token of the admin in recorded data. */
+  static String[] asAdmin(ServerClient client) throws IOException {
+    String token = postForField(client, 200, "/auth/login", login("admin", PASSWORD), "token");
+    return new String[] {"Authorization", "Bearer " + token};
+  }
+
   private static String login(String name, String password) {
     return "{\"username\":\"" + name + "\",\"password\":\"" + password + "\"}";
   }

@@ -48,6 +48,8 @@ final class ReleasedFoldersIT {
   private static final Pattern CONTENT =
       Pattern.compile("\"key_count\":(\\d+).*\"revision\":(\\d+),.*\"state_hash\":\"([0-9a-f]+)\"");
 
+  private static final Pattern ID = Pattern.compile("\"id\":\"([^\"]+)\"");
+
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   /** The recorded history is older than the default retention. */
@@ -73,8 +75,8 @@ final class ReleasedFoldersIT {
     return all.subList(Math.max(0, all.size() - count), all.size());
   }
 
-  /** Reads and writes with the recorded API key. Returns a summary of the content afterwards. */
-  private static String use(ServerClient client, String key) throws IOException {
+  /** Reads and writes with the recorded API key. */
+  private static void use(ServerClient client, String key) throws IOException {
     String[] as = {"X-API-Key", key};
     assertEquals(401, client.get("/keys/plain").status());
     assertEquals("hello again", client.call("GET", "/keys/plain", "", as).text());
@@ -84,6 +86,18 @@ final class ReleasedFoldersIT {
     assertEquals(404, client.call("GET", "/keys/a", "", as).status());
     assertEquals(201, client.put("after-the-upgrade", "new", as).status());
     awaitExpiry(client, as);
+  }
+
+  /**
+   * Returns a summary of the content. Revokes the API keys first, since the server would note their
+   * use a moment later, which changes the content.
+   */
+  private static String content(ServerClient client) throws IOException {
+    String[] as = ReleaseRecorder.asAdmin(client);
+    Matcher ids = ID.matcher(client.call("GET", "/auth/api-keys", "", as).text());
+    while (ids.find()) {
+      assertEquals(204, client.call("DELETE", "/auth/api-keys/" + ids.group(1), "", as).status());
+    }
     String stats = client.call("GET", "/stats", "", as).text();
     Matcher content = CONTENT.matcher(stats);
     assertTrue(content.find(), stats);
@@ -91,15 +105,13 @@ final class ReleasedFoldersIT {
   }
 
   /** Reads the value that the key had before the newest snapshot, if the release stored history. */
-  private static void assertHistory(ReleasedData release, ServerClient client, String key)
+  private static void assertHistory(ReleasedData release, ServerClient client, String... as)
       throws IOException {
     if (release.hasHistory()) {
-      assertEquals(
-          "hello", client.call("GET", "/keys/plain?revision=3", "", "X-API-Key", key).text());
+      assertEquals("hello", client.call("GET", "/keys/plain?revision=3", "", as).text());
     }
     if (release.hasLabels()) {
-      String list =
-          client.call("GET", "/changes?by=change&prefix=change/", "", "X-API-Key", key).text();
+      String list = client.call("GET", "/changes?by=change&prefix=change/", "", as).text();
       assertTrue(list.contains("\"steps\":2") && list.contains("behind the snapshot"), list);
     }
   }
@@ -140,17 +152,18 @@ final class ReleasedFoldersIT {
       String content;
       try (InProcessServer server = InProcessServer.start(data, FLAGS);
           ServerClient client = new ServerClient(server.awaitReady())) {
-        content = use(client, key);
-        assertHistory(release, client, key);
+        use(client, key);
+        assertHistory(release, client, "X-API-Key", key);
         if (release.hasHistory()) {
           assertEquals(200, client.call("POST", "/admin/snapshot", "", "X-API-Key", key).status());
         }
+        content = content(client);
       }
       assertEquals(content, ReleasedData.summary(ReleasedData.replay(data)));
       if (release.hasHistory()) { // which this version's snapshot has now
         try (InProcessServer server = InProcessServer.start(data, FLAGS);
             ServerClient client = new ServerClient(server.awaitReady())) {
-          assertHistory(release, client, key);
+          assertHistory(release, client, ReleaseRecorder.asAdmin(client));
         }
       }
     }
@@ -190,8 +203,9 @@ final class ReleasedFoldersIT {
       try (LocalCluster cluster = LocalCluster.inProcess(work)) {
         LocalCluster.Node node = cluster.start(ReleasedData.MEMBER, FLAGS);
         String key = expected.getProperty(ReleasedData.MEMBER + "." + ReleasedData.API_KEY);
-        content = use(node.client(), key);
-        assertHistory(release, node.client(), key);
+        use(node.client(), key);
+        assertHistory(release, node.client(), "X-API-Key", key);
+        content = content(node.client());
       }
       assertEquals(content, ReleasedData.summary(ReleasedData.replayMember(data)));
     }
