@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
@@ -23,16 +24,17 @@ public final class ConnectionMonitor {
   private static final Logger LOG = LogManager.getLogger(ConnectionMonitor.class);
 
   private final Series series;
-  private final boolean countsPlain;
+  private final Predicate<String> countsPlain;
   private final LongSupplier nanoTime;
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
   /**
    * Creates a monitor without any listeners.
    *
-   * @param countsPlain whether the listeners accept both kinds of connections, TLS and plain
+   * @param countsPlain whether the listener with this name accepts both TLS and plain connections
    */
-  public ConnectionMonitor(MeterRegistry registry, boolean countsPlain, LongSupplier nanoTime) {
+  public ConnectionMonitor(
+      MeterRegistry registry, Predicate<String> countsPlain, LongSupplier nanoTime) {
     this.series = new Series(registry);
     this.countsPlain = countsPlain;
     this.nanoTime = nanoTime;
@@ -78,7 +80,7 @@ public final class ConnectionMonitor {
         limit::crowded,
         "port",
         name);
-    if (countsPlain) {
+    if (countsPlain.test(name)) {
       series.gauge(
           "raftkv_plain_connections",
           "connections without TLS that are open",

@@ -176,7 +176,12 @@ interface EndpointModule {
   @Singleton
   static ConnectionMonitor connectionMonitor(MeterRegistry registry, Configuration configuration) {
     return new ConnectionMonitor(
-        registry, TransitionSettings.allowsPlain(configuration), System::nanoTime);
+        registry,
+        port ->
+            port.equals("peer")
+                ? TransitionSettings.allowsPlainPeers(configuration)
+                : TransitionSettings.allowsPlain(configuration),
+        System::nanoTime);
   }
 
   /** Provides what turns a configured address for clients into the one to listen on. */

@@ -17,7 +17,7 @@ final class ConnectionMonitorTest {
 
   @Test
   void aFullPortIsReportedUntilNoConnectionWasRefusedForAWhile() {
-    ConnectionMonitor watch = new ConnectionMonitor(registry, false, () -> nanos);
+    ConnectionMonitor watch = new ConnectionMonitor(registry, _ -> false, () -> nanos);
     ConnectionLimit limit = new ConnectionLimit(1, 0, () -> nanos);
     watch.add("http", limit);
     var _ = limit.admit(() -> {});
@@ -41,7 +41,7 @@ final class ConnectionMonitorTest {
   @ParameterizedTest
   @CsvSource({"http, and the limit of open files", "peer, connect to raft.raft_addr"})
   void theAdviceSuitsThePort(String port, String advice) {
-    ConnectionMonitor watch = new ConnectionMonitor(registry, false, () -> nanos);
+    ConnectionMonitor watch = new ConnectionMonitor(registry, _ -> false, () -> nanos);
     ConnectionLimit limit = new ConnectionLimit(1, 0, () -> nanos);
     watch.add(port, limit);
     var _ = limit.admit(() -> {});

@@ -16,6 +16,7 @@ import io.raftkv.system.load.SteadyLoad;
 import io.raftkv.system.network.Loopback;
 import io.raftkv.system.network.NetworkNamespaces;
 import io.raftkv.system.network.NodeNetwork.NodeAddresses;
+import io.raftkv.testkit.Await;
 import io.raftkv.testkit.tls.CertificateSpec;
 import java.io.IOException;
 import java.net.Socket;
@@ -50,6 +51,9 @@ final class LinksUpgradeIT {
   private static final String ALLOW_PLAIN = "--tls.peer-allow-plain=true";
   private static final String AUTO = "--tls.peer-enabled=auto";
 
+  private static final String NO_PLAIN_LINKS =
+      "(?s).*\nraftkv_plain_connections\\{[^}]*port=\"peer\"[^}]*} 0(\\.0)?\n.*";
+
   @RegisterExtension final Clusters clusters = new Clusters();
   private final SteadyLoad load = new SteadyLoad();
 
@@ -59,7 +63,8 @@ final class LinksUpgradeIT {
     try (load) {
       begin(cluster, NodeClient.connections(), "http");
       ToolRun advice = doctor(cluster.nodes().getFirst());
-      assertTrue(advice.err().contains("tls.peer_enabled=false"), advice::toString);
+      assertTrue(advice.out().contains("tls.peer_enabled=false"), advice::toString);
+      assertTrue(advice.out().contains("auth.enabled"), "the other checks have run, too");
       restartAll(cluster, AUTO, "--tls.peer-enabled=false");
     }
     verify(cluster);
@@ -75,6 +80,12 @@ final class LinksUpgradeIT {
           advice.out().matches("(?s).*fail +peer n2: [^\n]*1.3.0[^\n]*\n[^\n]*allow_plain=true.*"),
           advice::toString);
       restartAll(cluster, "", ALLOW_PLAIN);
+      for (ClusterNode node : cluster.nodes()) {
+        Await.until(
+            ClusterProcesses.AGREEMENT,
+            node + " has no plain link",
+            () -> node.client().get("/metrics").body().matches(NO_PLAIN_LINKS));
+      }
       restartAll(cluster, ALLOW_PLAIN);
     }
     verify(cluster);
@@ -95,7 +106,7 @@ final class LinksUpgradeIT {
     try (load) {
       begin(cluster, NodeClient.connections(tls.client()), "https");
       ToolRun advice = doctor(cluster.nodes().getFirst());
-      assertTrue(advice.err().contains("give each upgraded node the new token"), advice::toString);
+      assertTrue(advice.out().contains("give each upgraded node the new token"), advice::toString);
       restartAll(cluster, guessable, TOKEN);
     }
     verify(cluster);

@@ -21,6 +21,25 @@ public final class ConfigSource {
    */
   public static ConfigOutcome load(
       String[] arguments, Map<String, String> environment, boolean terminal, String version) {
+    return load(arguments, environment, terminal, version, PeerLinks::check);
+  }
+
+  /** Reads all sources like {@link #load}, but leaves {@link PeerLinks#check} to the caller. */
+  public static ConfigOutcome inspect(
+      String[] arguments, Map<String, String> environment, String version) {
+    return load(arguments, environment, false, version, _ -> {});
+  }
+
+  private interface Rule {
+    void check(Configuration configuration) throws ConfigException;
+  }
+
+  private static ConfigOutcome load(
+      String[] arguments,
+      Map<String, String> environment,
+      boolean terminal,
+      String version,
+      Rule links) {
     try {
       Flags flags = new Flags();
       Flags.Parsed parsed = flags.parse(arguments);
@@ -37,7 +56,7 @@ public final class ConfigSource {
       }
       assignVariables(values, variables.settings());
       assign(values, parsed.given());
-      Configuration configuration = checked(values, variables);
+      Configuration configuration = checked(values, variables, links);
       EtcdSettings.requireClientPort(configuration);
       return parsed.print()
           ? new ConfigOutcome.Print(configuration.print())
@@ -61,7 +80,7 @@ public final class ConfigSource {
     assign(values, implied);
     assignVariables(values, variables.settings());
     assign(values, given);
-    Configuration configuration = checked(values, variables);
+    Configuration configuration = checked(values, variables, PeerLinks::check);
     EtcdSettings.requireClientPort(configuration);
     return configuration;
   }
@@ -71,11 +90,11 @@ public final class ConfigSource {
     Flags.Parsed parsed = new Flags().parse(flags.toArray(String[]::new));
     Map<String, Configuration.Assigned> values = defaults(false);
     assign(values, parsed.given());
-    return checked(values, new EnvironmentSource(Map.of()));
+    return checked(values, new EnvironmentSource(Map.of()), PeerLinks::check);
   }
 
   private static Configuration checked(
-      Map<String, Configuration.Assigned> values, EnvironmentSource variables)
+      Map<String, Configuration.Assigned> values, EnvironmentSource variables, Rule links)
       throws ConfigException {
     Configuration configuration = new Configuration(values);
     variables.refuseUnknown(configuration);
@@ -88,7 +107,7 @@ public final class ConfigSource {
     StandbySettings.check(configuration);
     EncryptionSettings.check(configuration);
     TlsSettings.check(configuration);
-    PeerLinks.check(configuration);
+    links.check(configuration);
     return configuration;
   }
 

@@ -44,7 +44,7 @@ public enum PeerLinks {
   /**
    * Refuses a port that is open to strangers or clients by an omission, or by a guessable token.
    */
-  static void check(Configuration configuration) throws ConfigException {
+  public static void check(Configuration configuration) throws ConfigException {
     if (!configuration.value(Settings.RAFT_ENABLED)) {
       return;
     }
@@ -77,7 +77,7 @@ public enum PeerLinks {
               + " could act as a node; give all nodes the same raft.cluster_token ("
               + MAKE_ONE
               + "), or certificates (tls.enabled), or set tls.peer_enabled=false to stay open. To"
-              + " upgrade from 1.3.0, set the token and tls.peer_allow_plain=true, and remove the"
+              + " add the token to a running cluster, set it and tls.peer_allow_plain=true, and remove the"
               + " latter in a second rolling restart");
     }
   }

@@ -1,13 +1,14 @@
 package io.raftkv.bootstrap.doctor;
 
+import io.raftkv.bootstrap.config.ConfigException;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.PeerLinks;
 import io.raftkv.bootstrap.config.Settings;
 import java.util.List;
 
 /**
- * The check that a node which requires the token on its links does not lock out members of 1.3.0.
- * In that release, a token only guards joins.
+ * The check that the server accepts the protection of its links, and that a node which requires the
+ * token there does not lock out members of 1.3.0. In that release, a token only guards joins.
  *
  * @param isNew whether the node has no data yet
  * @param lastRun the security settings of the node's last run
@@ -19,6 +20,11 @@ record LinksCheck(Configuration settings, boolean isNew, List<String> lastRun) i
 
   @Override
   public List<Finding> check() {
+    try {
+      PeerLinks.check(settings);
+    } catch (ConfigException refused) {
+      return List.of(Finding.fail("links", refused.line(), "no server starts until that is set"));
+    }
     if (PeerLinks.of(settings) != PeerLinks.TOKEN || !PeerLinks.areRequired(settings)) {
       return List.of();
     }

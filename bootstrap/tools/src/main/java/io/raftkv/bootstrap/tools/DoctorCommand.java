@@ -75,7 +75,7 @@ final class DoctorCommand implements Callable<Integer> {
 
   private Configuration configuration() {
     String[] arguments = flags.toArray(String[]::new);
-    return switch (ConfigSource.load(arguments, System.getenv(), false, NodeVersion.current())) {
+    return switch (ConfigSource.inspect(arguments, System.getenv(), NodeVersion.current())) {
       case ConfigOutcome.Run(Configuration configuration) -> EtcdStart.located(configuration);
       case ConfigOutcome.Refused(String line) -> throw new ToolException(ToolException.USAGE, line);
       case ConfigOutcome.Print _ ->
