@@ -98,10 +98,15 @@ record ReplicatedLeases(
   /** Returns the owner of new leases. */
   private @Nullable LeaseOwner owner() {
     User user = authContext == null ? null : machine.authState().user(authContext.actor().userId());
-    return user == null
-            || (user.scope().root() == null && store.commonFormat() < BatchFormat.THIRTEENTH)
+    return user == null || (user.scope().root() == null && sharesLeases())
         ? sharedOwner()
         : LeaseOwner.of(user.id(), user.scope());
+  }
+
+  /** Returns whether etcd's rules hold, or a member cannot store the holder of a lease. */
+  private boolean sharesLeases() {
+    return machine.authState().authEnabled() != null
+        || store.commonFormat() < BatchFormat.THIRTEENTH;
   }
 
   /** Returns all users without a root. A store without roots names none, and keeps its format. */
