@@ -180,15 +180,16 @@ public record TenancyStore(KeyValueStore store, Tenancy tenancy, Supplier<ShardM
     boolean hasMore = all.hasMore();
     for (HistoryReply.Event event : all.events()) {
       Tenancy.Start start = tenancy.startAfter(request.key(), event.revision());
-      // The last earlier event has made the value that the tenancy began with.
-      if (start == null
-          || (!start.isEmpty() && event.version() > 0 && request.before() > start.revision())) {
+      if (start == null) {
         own.add(event);
+        continue;
       }
-      if (start != null) {
-        hasMore = false;
-        break;
+      // The last earlier event has made the value that the tenancy began with.
+      if (!start.isEmpty() && event.version() > 0 && request.before() > start.revision()) {
+        own.add(withoutAuthor(event));
       }
+      hasMore = false;
+      break;
     }
     Tenancy.Start start = tenancy.startAfter(request.key(), all.oldestRevision());
     return new HistoryReply.Events(
@@ -196,6 +197,11 @@ public record TenancyStore(KeyValueStore store, Tenancy tenancy, Supplier<ShardM
         hasMore || own.size() > request.limit(),
         start == null || start.isEmpty() ? all.oldestRevision() : start.revision(),
         all.storeRevision());
+  }
+
+  private static HistoryReply.Event withoutAuthor(HistoryReply.Event of) {
+    return new HistoryReply.Event(
+        of.revision(), of.atMillis(), of.kind(), of.version(), of.size(), of.value(), null, null);
   }
 
   private ChangesReply ownChanges(ChangesReply reply) {

@@ -284,8 +284,9 @@ final class TenancyTest {
   @Test
   void thePastOfARootThatCameWithKeysLooksCompacted() throws InterruptedException {
     long start = put(former, "left behind");
-    deleteUser();
+    var _ = accounts.setDisabled(callers.admin(), former.principal().userId(), true).join();
     Caller.Known next = tenant("next", "t/7/");
+    assertNull(events(next, KEY, Long.MAX_VALUE, 1).events().getFirst().author());
     List<ReadFailure> compacted =
         List.of(
             new ReadFailure.Compacted(start), new ReadFailure.TimeCompacted(millis.get(), start));
