@@ -91,6 +91,10 @@ final class StartupLog {
       LOG.warn(
           "tls.allow_plain is set: all ports also accept plain connections, even from nodes without"
               + " a certificate; remove it once raftkv_plain_connections stays 0 on all nodes");
+    } else if (TransitionSettings.allowsPlainPeers(configuration) && !configuration.isOfEtcd()) {
+      LOG.warn(
+          "tls.peer_allow_plain is set: whoever reaches the peers' port can act as a node; remove it"
+              + " once raftkv_plain_connections stays 0 on all nodes");
     }
     if (TransitionSettings.allowsAnonymous(configuration)) {
       LOG.warn(

@@ -38,7 +38,7 @@ public final class SeriesTable {
     /** Only a server with TLS has them. */
     TLS("### With TLS"),
     /** Only a server with TLS that also accepts plain connections has them. */
-    PLAIN_ALLOWED("### With tls.allow_plain"),
+    PLAIN_ALLOWED("### With tls.allow_plain or tls.peer_allow_plain"),
     /** Only a server that encrypts its files has them. */
     ENCRYPTION("### With encryption at rest");
 

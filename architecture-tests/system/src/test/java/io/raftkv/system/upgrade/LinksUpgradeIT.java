@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.system.harness.Await;
 import io.raftkv.system.harness.ClusterNode;
 import io.raftkv.system.harness.ClusterProcesses;
 import io.raftkv.system.harness.ClusterTls;
@@ -16,7 +17,6 @@ import io.raftkv.system.load.SteadyLoad;
 import io.raftkv.system.network.Loopback;
 import io.raftkv.system.network.NetworkNamespaces;
 import io.raftkv.system.network.NodeNetwork.NodeAddresses;
-import io.raftkv.testkit.Await;
 import io.raftkv.testkit.tls.CertificateSpec;
 import java.io.IOException;
 import java.net.Socket;

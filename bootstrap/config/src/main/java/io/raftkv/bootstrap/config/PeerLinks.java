@@ -74,11 +74,12 @@ public enum PeerLinks {
           Settings.RAFT_ADDR,
           "whoever reaches "
               + exposed.get()
-              + " could act as a node; give all nodes the same raft.cluster_token ("
+              + " could act as a node; set raft.cluster_token to the token of the other nodes, or"
+              + " give all nodes certificates (tls.enabled). A new token is "
               + MAKE_ONE
-              + "), or certificates (tls.enabled), or set tls.peer_enabled=false to stay open. To"
-              + " add the token to a running cluster, set it and tls.peer_allow_plain=true, and remove the"
-              + " latter in a second rolling restart");
+              + ". If the running nodes have neither, as under 1.3.0, also set"
+              + " tls.peer_allow_plain=true and remove it in a second rolling restart, or set"
+              + " tls.peer_enabled=false to stay open");
     }
   }
 }

@@ -140,8 +140,11 @@ final class HttpRunningNodes implements RunningNodes {
   private Optional<Node> node(URI address, NodeResponse response, Instant sent) throws IOException {
     Instant between = sent.plus(Duration.between(sent, clock.instant()).dividedBy(2));
     Instant there = Instant.ofEpochMilli(response.dateMillis() + 500); // it has whole seconds only
-    JsonNode fields = response.fields("service", "alarms");
-    if (response.dateMillis() == 0 || !fields.path("service").asText().equals("RaftKV")) {
+    JsonNode fields = response.fields("service", "alarms", "code");
+    boolean isNode =
+        fields.path("service").asText().equals("RaftKV")
+            || fields.path("code").asText().equals("local_only");
+    if (response.dateMillis() == 0 || !isNode) {
       return Optional.empty();
     }
     List<String> alarms = fields.path("alarms").valueStream().map(JsonNode::asText).toList();

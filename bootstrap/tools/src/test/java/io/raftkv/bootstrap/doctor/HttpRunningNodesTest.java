@@ -75,6 +75,11 @@ final class HttpRunningNodesTest {
   }
 
   @Test
+  void aNodeThatServesOnlyItsMachineIsRunning() throws IOException {
+    assertEquals(70_500, probe("{\"code\":\"local_only\"}").orElseThrow().ahead().toMillis());
+  }
+
+  @Test
   void theNodeItselfIsNoOtherNode() throws IOException {
     try (ServerSocket node = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
       Thread.startVirtualThread(() -> respond(node, "{\"service\":\"RaftKV\"}"));

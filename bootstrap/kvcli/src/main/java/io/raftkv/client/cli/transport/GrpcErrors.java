@@ -16,7 +16,8 @@ public final class GrpcErrors {
           RaftKvException.CONNECTION_LOST,
           RaftKvException.DEADLINE_EXCEEDED);
 
-  private static final Set<String> NOT_ALLOWED = Set.of("unauthenticated", "forbidden");
+  private static final Set<String> NOT_ALLOWED =
+      Set.of("unauthenticated", "forbidden", "local_only");
 
   /** The code of a call that no server knows. The client's own message says which version does. */
   private static final String UNKNOWN_METHOD = "unimplemented";
