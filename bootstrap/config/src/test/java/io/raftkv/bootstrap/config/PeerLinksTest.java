@@ -61,7 +61,7 @@ final class PeerLinksTest {
     String line = refusal(flags);
     assertTrue(
         line.matches(
-            ".*raft.cluster_token.*openssl.*tls.enabled.*tls.peer_enabled=false.*1.3.0.*allow_plain.*"),
+            ".*raft.cluster_token.*tls.enabled.*openssl.*1.3.0.*allow_plain.*tls.peer_enabled=false.*"),
         line);
   }
 
