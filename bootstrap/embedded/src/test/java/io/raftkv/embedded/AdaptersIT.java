@@ -244,7 +244,8 @@ final class AdaptersIT {
         };
     try (LogLines log = new LogLines(Level.INFO, "io.raftkv.bootstrap.node.Node");
         EmbeddedRaftKv _ = EmbeddedRaftKv.builder().snapshots(noted).start()) {
-      assertTrue(log.lines().toString().contains("INFO RaftKV 1."), log.lines()::toString);
+      assertTrue(
+          log.lines().toString().matches("(?s).*INFO RaftKV \\d+\\..*"), log.lines()::toString);
     }
     ClassLoader server = stores.getFirst().getClass().getClassLoader();
     assertNotEquals(Level.class, server.loadClass(Level.class.getName()));

@@ -210,7 +210,7 @@ final class KvCliIT {
         List.of("get", "put", "list", "stats", "cas", "ttl", "snapshot", "backup")) {
       assertTrue(help.out().contains(command), command);
     }
-    assertTrue(cli("--version").out().startsWith("kvcli 1."));
+    assertTrue(cli("--version").out().matches("(?s)kvcli \\d+\\.\\d+\\.\\d+.*"));
   }
 
   @Test
