@@ -1,8 +1,8 @@
 package io.raftkv.adapters.raft.link;
 
-import java.io.IOException;
 import java.net.InetAddress;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the TLS engines for connections between nodes. Thread-safe. */
@@ -22,6 +22,8 @@ public interface ConnectionSecurity {
   /** Returns whether nodes prove the cluster's token. No node that speaks gRPC can do that. */
   boolean isByToken();
 
-  /** Notes that a handshake has failed. {@code who} names the other side, for the log. */
-  void handshakeFailed(String who, IOException why);
+  /**
+   * Notes that either side has refused a handshake. {@code who} names the other side, for the log.
+   */
+  void handshakeFailed(String who, SSLException why);
 }

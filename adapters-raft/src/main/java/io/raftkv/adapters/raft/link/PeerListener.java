@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
+import javax.net.ssl.SSLException;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
@@ -275,8 +276,9 @@ public final class PeerListener implements AutoCloseable {
         socket.handshake(GREETING_MILLIS);
         socket.send(Frame.HELLO, 0, Payload.NONE);
       } catch (IOException e) {
-        if (security != null && listening.isOpen()) {
-          security.handshakeFailed("a caller from " + caller.getHostAddress(), e);
+        // A caller that merely leaves, as a stopping node does, may have the right token.
+        if (security != null && listening.isOpen() && e instanceof SSLException refusal) {
+          security.handshakeFailed("a caller from " + caller.getHostAddress(), refusal);
         }
         loop.close();
         ended(e);

@@ -2,7 +2,6 @@ package io.raftkv.adapters.raft.rpc;
 
 import io.raftkv.adapters.raft.link.ConnectionSecurity;
 import io.raftkv.adapters.raft.options.PeerTls;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
@@ -82,7 +81,7 @@ public final class PeerSecurity implements ConnectionSecurity {
 
   /** Warns of a wrong token now and then. The trust manager reports wrong certificates. */
   @Override
-  public void handshakeFailed(String who, IOException why) {
+  public void handshakeFailed(String who, SSLException why) {
     long now = System.nanoTime();
     long last = lastWarned.get();
     if (byToken && now - last >= WARN_EVERY_NANOS && lastWarned.compareAndSet(last, now)) {
