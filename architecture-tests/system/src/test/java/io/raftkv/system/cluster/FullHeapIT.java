@@ -129,12 +129,14 @@ final class FullHeapIT {
       StringBuilder requests = new StringBuilder();
       for (int key = 0; key < BATCH_KEYS; key++) {
         requests.repeat(
-            "HEAD /keys/small/%d/%d?consistency=stale HTTP/1.1\r\nHost: a\r\n\r\n"
+            "HEAD /keys/small/%d/%d?consistency=stale HTTP/1.1\r\nHost: localhost\r\n\r\n"
                 .formatted(batch, key),
             2);
       }
       try (Socket socket = new Socket()) {
-        send(socket, requests + "GET /health HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
+        send(
+            socket,
+            requests + "GET /health HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
         var _ = socket.getInputStream().readAllBytes();
       }
     }
@@ -154,7 +156,7 @@ final class FullHeapIT {
             return true;
           }
           for (int i = 0; i < 8; i++) {
-            stall("GET /watch?prefix=large/ HTTP/1.1\r\nHost: a\r\n\r\n");
+            stall("GET /watch?prefix=large/ HTTP/1.1\r\nHost: localhost\r\n\r\n");
           }
           writeLargeValues();
           return false;
@@ -164,7 +166,8 @@ final class FullHeapIT {
   /** Asks for more pages than fit, so that others take the place of those that are dropped. */
   private void fillResponses() throws IOException {
     for (int i = 0; i < 20; i++) {
-      stall("GET /keys?prefix=large/&values=true&consistency=stale HTTP/1.1\r\nHost: a\r\n\r\n");
+      stall(
+          "GET /keys?prefix=large/&values=true&consistency=stale HTTP/1.1\r\nHost: localhost\r\n\r\n");
     }
     await("responses fill their memory", FullHeapIT::holdsResponses);
   }
@@ -175,7 +178,7 @@ final class FullHeapIT {
 
   /** Sends writes that no quorum takes, and then bodies that never end, until both are refused. */
   private void fillWritesAndRequests() throws IOException {
-    String head = "PUT /keys/large/0 HTTP/1.1\r\nHost: a\r\nContent-Length: %d\r\n\r\n";
+    String head = "PUT /keys/large/0 HTTP/1.1\r\nHost: localhost\r\nContent-Length: %d\r\n\r\n";
     stallUntilRefused(head.formatted(LARGE.length()) + LARGE);
     stallUntilRefused(head.formatted(LARGE.length() + 1) + LARGE);
   }

@@ -191,15 +191,15 @@ final class ServerProcessIT {
       URI uri = server.awaitReady();
       for (String request :
           List.of(
-              "GET /keys/%zz HTTP/1.1\r\nHost: t\r\n\r\n",
-              "GET /keys/%FF HTTP/1.1\r\nHost: t\r\n\r\n",
-              "BREW /keys HTTP/1.1\r\nHost: t\r\n\r\n",
+              "GET /keys/%zz HTTP/1.1\r\nHost: localhost\r\n\r\n",
+              "GET /keys/%FF HTTP/1.1\r\nHost: localhost\r\n\r\n",
+              "BREW /keys HTTP/1.1\r\nHost: localhost\r\n\r\n",
               "nonsense\r\n\r\n",
-              "GET /keys?cursor=x HTTP/1.1\r\nHost: t\r\n\r\n",
-              "PUT /keys/a HTTP/1.1\r\nHost: t\r\nContent-Length: 99999999\r\n\r\n",
-              "PUT /keys/a HTTP/1.1\r\nHost: t\r\nContent-Length: -1\r\n\r\n",
-              "PUT /keys/a HTTP/1.1\r\nHost: t\r\nTransfer-Encoding: chunked\r\n\r\nzz\r\n",
-              "POST /batch HTTP/1.1\r\nHost: t\r\nContent-Length: 2\r\n\r\n{[",
+              "GET /keys?cursor=x HTTP/1.1\r\nHost: localhost\r\n\r\n",
+              "PUT /keys/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 99999999\r\n\r\n",
+              "PUT /keys/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: -1\r\n\r\n",
+              "PUT /keys/a HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\nzz\r\n",
+              "POST /batch HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\n{[",
               "GET /" + "a".repeat(100_000) + " HTTP/1.1\r\n\r\n")) {
         assertTrue(firstByteOf(uri, request) == 'H', request);
       }

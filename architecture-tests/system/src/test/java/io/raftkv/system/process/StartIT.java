@@ -245,7 +245,7 @@ final class StartIT {
         stuck
             .getOutputStream()
             .write(
-                "PUT /keys/a HTTP/1.1\r\nHost: t\r\nContent-Length: 10\r\n\r\nx"
+                "PUT /keys/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 10\r\n\r\nx"
                     .getBytes(StandardCharsets.US_ASCII));
         assertEquals(200, status(uri.resolve("/ready"))); // the stuck request has arrived, too
         assertEquals(0, server.terminate());
