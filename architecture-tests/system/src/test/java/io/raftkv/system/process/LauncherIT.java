@@ -54,9 +54,10 @@ final class LauncherIT {
         Map.of());
   }
 
-  private Path jar(String prefix) throws IOException {
+  /** Returns a jar whose name begins with this pattern. */
+  private Path jar(String start) throws IOException {
     try (Stream<Path> jars = Files.list(lib)) {
-      return jars.filter(jar -> jar.getFileName().toString().startsWith(prefix))
+      return jars.filter(jar -> jar.getFileName().toString().matches(start + ".*"))
           .findFirst()
           .orElseThrow();
     }
@@ -111,7 +112,7 @@ final class LauncherIT {
 
   @Test
   void aMissingServerIsReported() throws Exception {
-    Files.delete(jar("raftkv-bootstrap-1")); // not those of the modules below it
+    Files.delete(jar("raftkv-bootstrap-\\d")); // not those of the modules below it
     assertRefused("io.raftkv.bootstrap");
   }
 

@@ -60,7 +60,9 @@ final class TlsClusterIT {
   @BeforeAll
   static void form() throws IOException {
     tls = new ClusterTls(folder);
-    cluster = CLUSTERS.open(new Loopback(), tls, "--raft.election-timeout=1s");
+    // The nodes are open to the clients of a proxy.
+    cluster =
+        CLUSTERS.open(new Loopback(), tls, "--raft.election-timeout=1s", "--auth.enabled=false");
     cluster.form(3);
   }
 
