@@ -118,6 +118,7 @@ final class ClusterRecipesIT {
     for (String port : List.of("8080", "9090", "8404")) {
       page.replace("127.0.0.1:" + port, RecipeSite.freeAddress());
     }
+    page.replace("localhost 127.0.0.1", "127.0.0.1");
     RecipeSite.cloneSources(page);
     page.start("haproxy -f");
     page.await("curl 127.0.0.1:8080/keys/b1 | grep 'value 1'");

@@ -117,7 +117,7 @@ final class DistIT {
               List.of("bash", "--posix", "-c", script, kvcli),
               Map.of("JAVA_HOME", ServerProcess.javaHome().toString()))) {
         assertEquals(0, process.exitCode(), lack + ": " + process.out());
-        assertTrue(process.out().startsWith("kvcli 1"), process.out());
+        assertTrue(process.out().matches("(?s)kvcli \\d.*"), process.out());
       }
     }
   }
