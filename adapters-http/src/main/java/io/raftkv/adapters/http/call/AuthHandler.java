@@ -76,7 +76,7 @@ public final class AuthHandler {
       next.run();
       return;
     }
-    if (rule == Rule.BACKUP && call.query().text("consistency").equals("stale")) {
+    if (rule == Rule.BACKUP && asksForStale(call)) {
       proceed(
           call, used.admitEvenIfStale(credentials(call), call.origin(), action, call.name()), next);
       return;
@@ -125,10 +125,15 @@ public final class AuthHandler {
     }
   }
 
+  private static boolean asksForStale(HttpCall call) {
+    return call.query().text("consistency").equals("stale");
+  }
+
   private static RequestException error(HttpCall call, Problem why) {
     Route.Entry entry = call.route().entry(call.exchange().getRequestMethod());
     if (entry != null
         && entry.rule() == Rule.BACKUP
+        && !asksForStale(call)
         && why.equals(Problems.of(Refusal.NO_LEADER))) {
       return RequestException.of(Problems.noBackup(Refusal.NO_LEADER));
     }

@@ -204,6 +204,11 @@ final class ClusterDataIT {
       assertEquals(201, node.client().put(key, "in the log").status());
       assertEquals(200, node.client().read(key).status()); // the node learns of the commit
     }
+    Path settings = node.folder().resolve("data/security-settings");
+    Await.until(
+        ClusterProcesses.AGREEMENT,
+        "it has stored that the other members have no access control",
+        () -> !Files.readString(settings).contains("members-pending"));
     for (ClusterNode one : cluster.nodes()) {
       one.kill();
     }
