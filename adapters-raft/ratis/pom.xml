@@ -18,7 +18,6 @@
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-client</artifactId><version>${ratis.version}</version><optional>true</optional></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version><optional>true</optional></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server-api</artifactId><version>${ratis.version}</version><optional>true</optional></dependency>
-    <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId><version>${ratis.version}</version><optional>true</optional></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-proto</artifactId><version>${ratis.version}</version><optional>true</optional></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-api</artifactId><version>${ratis.version}</version><optional>true</optional></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-thirdparty-misc</artifactId><version>${ratis.thirdparty.version}</version><optional>true</optional></dependency>
@@ -38,11 +37,12 @@
               <includeGroupIds>org.apache.ratis</includeGroupIds>
               <outputDirectory>${project.build.outputDirectory}</outputDirectory>
               <!--
-                Left out: files that belong to a single jar or to other modules, native code for other systems,
-                BoringSSL, since TLS is the JDK's, and metrics that nobody reads, since the adapter has its own.
+                Left out: files that belong to a single jar or to other modules, and metrics that nobody reads,
+                since the adapter has its own. It also has its own transport, so gRPC and Netty are left out, except
+                for Netty's buffers and utilities.
                 Classes of ours replace the named classes of Ratis; docs/adr/0001-ratis.md has the reasons.
               -->
-              <excludes>org/apache/ratis/server/impl/LeaderElection$Executor.class,org/apache/ratis/util/AwaitToRun*,org/apache/ratis/util/JvmPauseMonitor*,META-INF/versions/**,META-INF/MANIFEST.MF,META-INF/maven/**,META-INF/services/reactor.*,android/**,org/jspecify/**,google/**,org/apache/ratis/thirdparty/com/codahale/**,*.proto,**/*.dll,META-INF/native/*tcnative*,META-INF/native/*kqueue*,META-INF/native/*macos*</excludes>
+              <excludes>org/apache/ratis/server/impl/LeaderElection$Executor.class,org/apache/ratis/util/AwaitToRun*,org/apache/ratis/util/JvmPauseMonitor*,META-INF/versions/**,META-INF/MANIFEST.MF,META-INF/maven/**,META-INF/services/**,META-INF/native*/**,META-INF/proguard/**,android/**,org/jspecify/**,google/**,org/apache/ratis/thirdparty/com/codahale/**,*.proto,org/apache/ratis/test/**,org/apache/ratis/proto/grpc/**,org/apache/ratis/proto/netty/**,org/apache/ratis/proto/*Grpc*,org/apache/ratis/thirdparty/io/grpc/**,org/apache/ratis/thirdparty/io/perfmark/**,org/apache/ratis/thirdparty/io/netty/bootstrap/**,org/apache/ratis/thirdparty/io/netty/channel/**,org/apache/ratis/thirdparty/io/netty/handler/**,org/apache/ratis/thirdparty/io/netty/internal/**,org/apache/ratis/thirdparty/io/netty/resolver/**</excludes>
             </configuration>
           </execution>
         </executions>

@@ -12,8 +12,6 @@ import org.jspecify.annotations.Nullable;
  * been applied, and what to do next.
  */
 final class Exceptions {
-  /** The version of the server that has all methods. Earlier builds lack some. */
-  private static final String COMPLETE_SINCE = "1.0.0";
 
   private static final String PORT =
       "; this client needs RaftKV's gRPC port (server.grpc_addr, 9090 by default), not that for HTTP"
@@ -84,16 +82,11 @@ final class Exceptions {
 
   /**
    * Returns what happened to a call of a method. If the server does not know the method, the text
-   * names the version that does.
+   * names the right port.
    */
   static String explanation(AttemptFailure failure, MethodDescriptor<?, ?> method) {
     return failure.status() == Status.Code.UNIMPLEMENTED
-        ? "the server does not know "
-            + method.getFullMethodName()
-            + ", which needs RaftKV "
-            + COMPLETE_SINCE
-            + " or newer"
-            + PORT
+        ? "the server does not know " + method.getFullMethodName() + PORT
         : explanation(failure);
   }
 

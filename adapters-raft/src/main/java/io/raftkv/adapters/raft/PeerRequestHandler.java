@@ -27,8 +27,6 @@ import io.raftkv.adapters.raft.rpc.TimelineCheck.Caller;
 import io.raftkv.adapters.raft.swap.SwapCompletion;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
-import io.raftkv.application.port.log.SnapshotStore;
-import io.raftkv.domain.hash.AppliedState;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.OptionalLong;
@@ -51,7 +49,6 @@ final class PeerRequestHandler implements PeerHandler {
   private final StatusGossip gossip;
   private final MembershipChanger membership;
   private final JoinHandler joinHandler;
-  private final SnapshotStore snapshots;
   private final SnapshotTransfers transfers;
   private final VoteLimit limit;
   private final PeerShardTransport shardTransport;
@@ -70,7 +67,6 @@ final class PeerRequestHandler implements PeerHandler {
       StatusGossip gossip,
       MembershipChanger membership,
       JoinHandler joinHandler,
-      SnapshotStore snapshots,
       SnapshotTransfers transfers,
       VoteLimit limit,
       PeerShardTransport shardTransport,
@@ -88,7 +84,6 @@ final class PeerRequestHandler implements PeerHandler {
     this.gossip = gossip;
     this.membership = membership;
     this.joinHandler = joinHandler;
-    this.snapshots = snapshots;
     this.transfers = transfers;
     this.limit = limit;
     this.shardTransport = shardTransport;
@@ -226,17 +221,5 @@ final class PeerRequestHandler implements PeerHandler {
       throw new IOException("this node belongs to another cluster");
     }
     return transfers.open(request);
-  }
-
-  @Override
-  public InputStream snapshot(PeerMessage.FetchSnapshot request) throws IOException {
-    AppliedState newest = snapshots.newest();
-    if (!isOurCluster(request.clusterId())) {
-      throw new IOException("this node belongs to another cluster");
-    }
-    if (newest == null || newest.appliedIndex() < request.leastIndex()) {
-      throw new IOException("this node has no snapshot of entry " + request.leastIndex());
-    }
-    return snapshots.read(false); // a node that cannot resume cannot read blocks either
   }
 }

@@ -20,6 +20,7 @@ import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.log.AppendReply;
 import io.raftkv.application.port.log.BatchCodec;
 import io.raftkv.application.trace.RequestTrace;
+import io.raftkv.domain.OldestRelease;
 import io.raftkv.domain.command.CommandBatch;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -62,7 +63,7 @@ final class ProposalRouter {
   private final SharedLimit.Share share;
   private final OpenForwards forwards = new OpenForwards(System::nanoTime);
   private final Set<Attempt> paused = ConcurrentHashMap.newKeySet();
-  private volatile IntSupplier formatInUse = () -> BatchCodec.OLDEST_FORMAT;
+  private volatile IntSupplier formatInUse = () -> OldestRelease.FORMAT;
 
   ProposalRouter(
       GroupContext context,

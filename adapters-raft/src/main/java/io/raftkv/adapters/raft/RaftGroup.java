@@ -172,7 +172,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     voteRecovery = new VoteRecovery(context, reports, limit, supervisor);
     PeerProbe probe = new PeerProbe(status, context.peers());
     startup = new GroupStartup(context, probe, supervisor, voteRecovery);
-    gossip = new StatusGossip(context, status, reports, divergence, clock, network.duplicates());
+    gossip = new StatusGossip(context, status, reports, divergence, clock, network.groups());
     router = new ProposalRouter(context, codec, observer, clock, network.shardLimits().proposals());
     Duration heartbeat = options.heartbeatTimeout();
     var voters = LeaderConfirmation.overNetwork(context, heartbeat);
@@ -216,7 +216,6 @@ public final class RaftGroup implements ReplicatedLog, Replication {
         gossip,
         membership,
         new JoinHandler(context, supervisor),
-        snapshots,
         transfers,
         limit,
         network.shardTransport(),

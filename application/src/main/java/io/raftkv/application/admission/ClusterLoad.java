@@ -97,8 +97,7 @@ public final class ClusterLoad {
           sum = sum.plus(part.load());
           requests.addAll(part.slow());
         }
-        case StatsResponse.Report _ ->
-            missing.put(node.getKey(), "it runs an earlier release, which does not count its load");
+
         case ShardResponse.NoReplica _ -> missing.put(node.getKey(), "it does not serve now");
         default -> missing.put(node.getKey(), "it did not answer within a second");
       }

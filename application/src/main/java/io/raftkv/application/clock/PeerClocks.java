@@ -20,7 +20,7 @@ final class PeerClocks {
   /**
    * The clocks of one node.
    *
-   * @param store its store's time; null if the node has none yet, or runs an earlier version
+   * @param store its store's time; null if the node has none yet
    * @param isConfirmed whether a majority's clocks have ever agreed with that time
    * @param isCorrecting whether that time has just jumped forward
    * @param askedMicros the monotonic time before the node was asked

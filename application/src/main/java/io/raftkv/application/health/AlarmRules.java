@@ -175,6 +175,7 @@ public final class AlarmRules {
             : "this node knows no leader and takes no writes: " + Quorum.of(members).text());
     List<String> away = new ArrayList<>();
     List<String> foreign = new ArrayList<>();
+    List<String> outdated = new ArrayList<>();
     Map<String, StallTimer> checked = new HashMap<>();
     for (Member member : members) {
       StallTimer silence =
@@ -182,7 +183,8 @@ public final class AlarmRules {
               member.id(), new StallTimer(HealthEvaluator.PERIOD.multipliedBy(2)));
       checked.put(member.id(), silence);
       if (silence.check(!member.responds(), 0, nanoTime).compareTo(SILENT) >= 0) {
-        (Quorum.isForeign(member) ? foreign : away).add(member.id());
+        (Quorum.isForeign(member) ? foreign : Quorum.isOutdated(member) ? outdated : away)
+            .add(member.id());
       }
     }
     silences = checked; // without the members that were removed
@@ -198,6 +200,9 @@ public final class AlarmRules {
     }
     if (!foreign.isEmpty()) {
       causes.add(Quorum.foreignText(foreign));
+    }
+    if (!outdated.isEmpty()) {
+      causes.add(Quorum.outdatedText(outdated));
     }
     alarms.set(AlarmCode.MEMBER_SILENT, causes.isEmpty() ? null : String.join("; ", causes));
   }

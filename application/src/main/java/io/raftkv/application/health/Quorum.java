@@ -5,6 +5,7 @@ import io.raftkv.application.api.admin.AlarmCode;
 import io.raftkv.application.api.admin.Cluster.Member;
 import io.raftkv.application.api.admin.Leadership;
 import io.raftkv.application.api.admin.NodeCondition;
+import io.raftkv.domain.OldestRelease;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param responding the names of those that do, with this node
  * @param silent the names of those that do not
  * @param foreign those of the silent at whose addresses a node of another cluster answers
+ * @param outdated those of the silent whose release is too old for this node
  * @param leader the member that says that it leads; null if there is none
  * @param unable those that respond but cannot vote, each with the cause
  */
@@ -26,6 +28,7 @@ public record Quorum(
     List<String> responding,
     List<String> silent,
     List<String> foreign,
+    List<String> outdated,
     @Nullable String leader,
     Map<String, String> unable) {
   /** Sorts the voters among the members. */
@@ -42,6 +45,7 @@ public record Quorum(
         members.stream().filter(Member::responds).map(Member::id).toList(),
         members.stream().filter(member -> !member.responds()).map(Member::id).toList(),
         members.stream().filter(Quorum::isForeign).map(Member::id).toList(),
+        members.stream().filter(Quorum::isOutdated).map(Member::id).toList(),
         members.stream()
             .filter(member -> member.state().equals(Leadership.LEADER))
             .map(Member::id)
@@ -52,6 +56,16 @@ public record Quorum(
 
   static boolean isForeign(Member member) {
     return Member.OTHER_CLUSTER.equals(member.unavailableReason());
+  }
+
+  static boolean isOutdated(Member member) {
+    return !member.responds() && Member.OUTDATED.equals(member.unavailableReason());
+  }
+
+  /** Returns a text that says that these members are too old, and what to do. */
+  static String outdatedText(List<String> outdated) {
+    return "%s had a release before %s when last heard of; %s"
+        .formatted(names(outdated), OldestRelease.VERSION, OldestRelease.ADVICE);
   }
 
   /** Returns a text that says that these members are in another cluster, and what to check. */
@@ -111,6 +125,9 @@ public record Quorum(
     }
     if (!foreign.isEmpty() && !isMajority()) {
       return foreignText(foreign);
+    }
+    if (!outdated.isEmpty() && !isMajority()) {
+      return outdatedText(outdated);
     }
     String who = names(silent) + (silent.size() == 1 ? " does not answer" : " do not answer");
     String others = names(responding) + (responding.size() == 1 ? " answers" : " answer");

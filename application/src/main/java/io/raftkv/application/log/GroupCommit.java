@@ -86,10 +86,6 @@ public final class GroupCommit {
       long sinceNanos,
       Executor loop,
       CompletableFuture<WriteReply> reply) {
-    boolean hasLabels() {
-      return command instanceof Command.Labeled
-          || command.withoutLabels().format() < command.format();
-    }
 
     boolean hasFingerprint() {
       return command.withoutFingerprint().format() < command.format();
@@ -276,8 +272,8 @@ public final class GroupCommit {
       pending.forEach(this::sendAlone); // only some of the commands may be too new, or too large
     } else if (isTooNew && first.hasFingerprint()) {
       sendAlone(first.with(first.command().withoutFingerprint())); // it is then applied as in 1.3.0
-    } else if (isUnfit && first.hasLabels()) {
-      sendAlone(first.with(first.command().withoutLabels())); // no write fails because of its label
+    } else if (why == Refusal.TOO_LARGE && first.command() instanceof Command.Labeled labeled) {
+      sendAlone(first.with(labeled.command())); // no write fails because of its label
     } else if (appended == null) {
       pending.forEach(
           one ->

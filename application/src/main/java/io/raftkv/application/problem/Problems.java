@@ -203,10 +203,7 @@ public final class Problems {
               "future_time",
               "that time has not come yet; the store's clock shows "
                   + Instant.ofEpochMilli(nowMillis));
-      case ReadFailure.Refused(Refusal why) when why == Refusal.UPGRADING ->
-          unavailable(
-              "upgrading",
-              "the keys are on a node whose version does not know this read; upgrade all, then retry");
+
       case ReadFailure.Denied(Denial why) -> of(why);
       case ReadFailure.Refused(Refusal why) -> of(why);
     };

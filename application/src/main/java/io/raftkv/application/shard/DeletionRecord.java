@@ -3,19 +3,15 @@ package io.raftkv.application.shard;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.kv.RangeDeletionReply;
-import io.raftkv.application.shard.routing.LocalReplicas;
-import io.raftkv.application.shard.routing.LocalShard;
 import io.raftkv.application.shard.routing.RetryBudget;
 import io.raftkv.application.shard.routing.ShardLocator;
 import io.raftkv.application.shard.routing.WriteRoute;
-import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.command.TwoPhaseCommand;
 import io.raftkv.domain.dedup.DedupRules;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
-import io.raftkv.domain.shard.ShardCommand;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -32,12 +28,8 @@ record DeletionRecord(
   private static final WriteReply DONE =
       new WriteReply.Applied(new Outcome.ShardCommandApplied(0, false));
   private static final WriteReply MOVED = new WriteReply.Refused(Refusal.MOVED);
-  private static final WriteReply UPGRADING = new WriteReply.Refused(Refusal.UPGRADING);
 
-  /**
-   * Records the outcome in the groups, unless a node is too old for that. Returns the reply for the
-   * client.
-   */
+  /** Records the outcome in the groups. Returns the reply for the client. */
   CompletableFuture<RangeDeletionReply> recordEverywhere() {
     return new RetryBudget(router.groups())
         .repeat(
@@ -45,7 +37,7 @@ record DeletionRecord(
             MOVED::equals)
         .thenApply(
             reply ->
-                isDone(reply) || reply.equals(UPGRADING)
+                isDone(reply)
                     ? done
                     : new RangeDeletionReply.Stopped(
                         done.keys(),
@@ -60,20 +52,7 @@ record DeletionRecord(
     if (route.holders().size() <= 1 && route.former().isEmpty()) {
       return CompletableFuture.completedFuture(DONE); // the outcome has come from the only holder
     }
-    return checkVersions(router.groups())
-        .thenCompose(
-            reply ->
-                isDone(reply) ? recordInHolders(route) : CompletableFuture.completedFuture(reply));
-  }
-
-  /**
-   * Tries a command of the same format in the first group, which knows the versions of all nodes.
-   */
-  static CompletableFuture<WriteReply> checkVersions(LocalReplicas groups) {
-    LocalShard first = LocalShard.first(groups);
-    return first.group().stateMachine().ownership().requiresFences()
-        ? CompletableFuture.completedFuture(DONE)
-        : first.submit(new Command.ShardOp(new ShardCommand.RequireFences()));
+    return recordInHolders(route);
   }
 
   private CompletableFuture<WriteReply> recordInHolders(WriteRoute route) {

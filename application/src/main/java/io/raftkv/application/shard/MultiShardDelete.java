@@ -48,7 +48,6 @@ final class MultiShardDelete {
   private List<KeyRange> left;
   private boolean hasAllPrevious = true;
   private boolean isKnownAsUnfinished;
-  private boolean allKnowFences;
   private long deleted;
   private long revision;
 
@@ -92,7 +91,7 @@ final class MultiShardDelete {
     ShardMap map = router.groups().map();
     List<ShardSpan> parts = partsLeft(map);
     if (id != null && parts.size() > 1 && !isKnownAsUnfinished) {
-      return prepare(id)
+      return lookupOutcome(id)
           .thenCompose(
               known -> {
                 RangeDeletionReply reply = KvRequests.replyToRetry(partRequest(left, id), known);
@@ -133,7 +132,7 @@ final class MultiShardDelete {
     }
     // Only the outcome of the whole request counts the keys of earlier parts.
     boolean isLast = id != null && id.equals(partId);
-    RequestId partOf = isLast || !allKnowFences ? null : id;
+    RequestId partOf = isLast ? null : id;
     return new KvRequest.DeleteRange(
         new RangeDeletion(ranges, 0, Math.max(0, room), isLast ? deleted : 0, partOf), partId);
   }
@@ -158,23 +157,6 @@ final class MultiShardDelete {
     deleted += keys;
     previous.addAll(values);
     hasAllPrevious &= deletion.previousBytes() == 0 || values.size() == keys;
-  }
-
-  /**
-   * Finds out whether the parts may have fences, and then looks up the request's outcome. A shard
-   * knows only the versions of its own replicas, and would take a format that other nodes cannot
-   * read.
-   */
-  private CompletableFuture<ShardResponse.StoredOutcome> prepare(RequestId requestId) {
-    return DeletionRecord.checkVersions(router.groups())
-        .thenCompose(
-            reply -> {
-              allKnowFences = reply instanceof WriteReply.Applied;
-              Refusal why = reply instanceof WriteReply.Refused no ? no.why() : Refusal.TIMED_OUT;
-              return allKnowFences || why == Refusal.UPGRADING
-                  ? lookupOutcome(requestId)
-                  : refused(why);
-            });
   }
 
   /**

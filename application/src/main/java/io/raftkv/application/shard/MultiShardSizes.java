@@ -1,6 +1,5 @@
 package io.raftkv.application.shard;
 
-import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.application.api.kv.SizesReply;
@@ -20,8 +19,6 @@ import java.util.concurrent.CompletableFuture;
 
 /** One page of sizes. It comes from one group, and leads on to the next. */
 record MultiShardSizes(LocalReplicas groups, RequestContext context, KvRequest.ListSizes request) {
-  /** The most bytes of values in a page of an older node, which cannot leave them out. */
-  private static final long SCAN_BYTES = 1L << 20;
 
   CompletableFuture<SizesReply> run() {
     Place place = request.history();
@@ -48,17 +45,7 @@ record MultiShardSizes(LocalReplicas groups, RequestContext context, KvRequest.L
   }
 
   private CompletableFuture<SizesReply> read(ShardSpan span) {
-    ReadRouter router = new ReadRouter(groups, context);
-    KvRequest.ListSizes part = request.withRanges(span.ranges());
-    return router
-        .read(span.shard(), part)
-        .thenCompose(
-            reply ->
-                part.refusal(reply) == Refusal.UPGRADING
-                    ? router
-                        .read(span.shard(), new KvRequest.Scan(part.query(SCAN_BYTES)))
-                        .thenApply(SizesReply::of)
-                    : CompletableFuture.completedFuture(reply));
+    return new ReadRouter(groups, context).read(span.shard(), request.withRanges(span.ranges()));
   }
 
   private CompletableFuture<SizesReply> past(long group) {
@@ -78,11 +65,7 @@ record MultiShardSizes(LocalReplicas groups, RequestContext context, KvRequest.L
     if (reply instanceof ReadFailure && place.group() == 0) {
       return reply;
     }
-    Past page =
-        reply instanceof Past read
-            ? read
-            : Past.none(
-                request.refusal(reply) == Refusal.UPGRADING ? Gap.OLDER_NODE : Gap.UNREADABLE);
+    Past page = reply instanceof Past read ? read : Past.none(Gap.UNREADABLE);
     OptionalLong next =
         groups.map().all().stream().mapToLong(Shard::id).filter(id -> id > place.group()).min();
     return page.next() != null || next.isEmpty()

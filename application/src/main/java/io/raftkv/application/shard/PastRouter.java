@@ -94,12 +94,7 @@ record PastRouter(LocalReplicas groups, RequestContext context, Reader group) {
           : ShardLocator.byId(id, groups)
               .read(context, request)
               .thenApply(ShardHandle.ReadResult::reply)
-              .thenApply(
-                  reply ->
-                      reply instanceof ReadFailure.NotYet
-                              || request.refusal(reply) == Refusal.UPGRADING
-                          ? unknown
-                          : reply);
+              .thenApply(reply -> reply instanceof ReadFailure.NotYet ? unknown : reply);
     }
   }
 

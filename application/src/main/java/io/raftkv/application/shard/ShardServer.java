@@ -3,7 +3,6 @@ package io.raftkv.application.shard;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.kv.KvRequest;
-import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.shard.backup.PinnedImages;
 import io.raftkv.application.shard.routing.LocalReplicas;
@@ -148,14 +147,7 @@ public final class ShardServer {
       case KvRequest.Read<R> read ->
           shard
               .read(context, read)
-              .thenApply(
-                  result ->
-                      ShardResponse.of(
-                          read,
-                          result.reply() instanceof ReadFailure.Damaged && !context.knowsBlocks()
-                              ? read.refused(Refusal.RECOVERING)
-                              : result.reply(),
-                          result.authRevision()));
+              .thenApply(result -> ShardResponse.of(read, result.reply(), result.authRevision()));
       case KvRequest.Write<R> write ->
           shard.write(context, write, nextEpoch).thenApply(reply -> ShardResponse.of(write, reply));
     };

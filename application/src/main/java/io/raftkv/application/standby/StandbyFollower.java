@@ -253,7 +253,7 @@ public final class StandbyFollower {
           && other.revision() >= own.revision()
           && state.equals(group.stateMachine().role().state());
     } catch (IOException _) {
-      return false; // an earlier version gives no report, but can be demoted
+      return false; // the attempt to demote it reports the failure
     }
   }
 

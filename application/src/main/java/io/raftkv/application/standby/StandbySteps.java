@@ -67,7 +67,7 @@ final class StandbySteps {
         replayInPieces(first, renumbers, to, completeMillis);
         return;
       }
-      try { // whole if possible, since nodes of earlier versions take no pieces
+      try { // whole if possible, which takes one entry
         take(new StandbyCommand.Replay(records, renumbers), state.role(), to, completeMillis);
       } catch (TooLarge e) {
         if (records.size() > 1) {

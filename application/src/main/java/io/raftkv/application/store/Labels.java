@@ -1,19 +1,15 @@
 package io.raftkv.application.store;
 
-import io.raftkv.application.log.GroupCommit;
 import io.raftkv.application.port.Environment;
-import io.raftkv.domain.BatchFormat;
 import io.raftkv.domain.label.ChangeId;
 import io.raftkv.domain.label.ChangeLabel;
 import org.jspecify.annotations.Nullable;
 
 /** Decides which label the writes of a request get in a group. Thread-safe. */
 public final class Labels {
-  private final GroupCommit commit;
   private final Environment environment;
 
-  Labels(GroupCommit commit, Environment environment) {
-    this.commit = commit;
+  Labels(Environment environment) {
     this.environment = environment;
   }
 
@@ -22,7 +18,7 @@ public final class Labels {
    * no id from the future, since readers look for a change's writes only after the id's time.
    */
   public @Nullable ChangeLabel accepted(@Nullable ChangeLabel given) {
-    if (given == null || !areKnown()) {
+    if (given == null) {
       return null;
     }
     ChangeId id = given.id();
@@ -33,19 +29,15 @@ public final class Labels {
 
   /**
    * Returns the label for a request that may write several revisions. It has an id, so that they
-   * are one change. Returns null while a replica knows no labels.
+   * are one change.
    */
-  public @Nullable ChangeLabel forSteps(@Nullable ChangeLabel given) {
+  public ChangeLabel forSteps(@Nullable ChangeLabel given) {
     ChangeLabel label = accepted(given);
-    if ((label != null && label.id() != null) || !areKnown()) {
+    if (label != null && label.id() != null) {
       return label;
     }
     return new ChangeLabel(
         ChangeId.issue(environment.clock().millis(), environment.newId()),
         label == null ? "" : label.message());
-  }
-
-  private boolean areKnown() {
-    return commit.commonFormat() >= BatchFormat.TWELFTH;
   }
 }

@@ -230,7 +230,7 @@ public final class ReplicatedStore implements KeyValueStore {
   }
 
   public Labels labels() {
-    return new Labels(groupCommit, environment);
+    return new Labels(environment);
   }
 
   /** Returns whether the disk has no room for more values. */
@@ -465,18 +465,10 @@ public final class ReplicatedStore implements KeyValueStore {
         .thenApply(counts::counted);
   }
 
-  /** Proposes a step of a deletion. That of a part has a fence as soon as all nodes know fences. */
+  /** Proposes a step of a deletion. That of a part has a fence. */
   private CompletableFuture<WriteReply> submitStep(
       Command step, @Nullable RequestId id, @Nullable RequestId partOf) {
-    if (partOf == null) {
-      return submit(step, id);
-    }
-    return submit(step, id, new Fence(nextEpoch, partOf))
-        .thenCompose(
-            reply ->
-                reply.equals(new WriteReply.Refused(Refusal.UPGRADING))
-                    ? submit(step, id)
-                    : CompletableFuture.completedFuture(reply));
+    return partOf == null ? submit(step, id) : submit(step, id, new Fence(nextEpoch, partOf));
   }
 
   /**

@@ -85,12 +85,7 @@ public final class ClusterArchives implements DebugArchives {
   }
 
   private static String reason(Throwable wrapper) {
-    String text =
-        String.valueOf(Objects.requireNonNullElse(wrapper.getCause(), wrapper).getMessage());
-    // Earlier releases have no code for this refusal.
-    return text.contains("unknown message")
-        ? "the node runs an earlier release, which cannot contribute"
-        : text;
+    return String.valueOf(Objects.requireNonNullElse(wrapper.getCause(), wrapper).getMessage());
   }
 
   private ByteBuffer pack(Map<String, CompletableFuture<Part>> parts) {

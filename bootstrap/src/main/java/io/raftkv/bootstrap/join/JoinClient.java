@@ -75,9 +75,7 @@ public final class JoinClient {
             configuration.value(MemberSettings.LEARNER));
     body.put("node_id", self.nodeId());
     body.put("addr", self.address());
-    if (self.learner()) { // earlier servers refuse the field
-      body.put("learner", true);
-    }
+    body.put("learner", self.learner());
     proof = new ClusterTokens(configuration.value(Settings.CLUSTER_TOKEN)).proofFor(self);
   }
 

@@ -73,9 +73,6 @@ final class LogConfiguration extends AbstractConfiguration {
     LIBRARIES.forEach(name -> addLogger(name, new LoggerConfig(name, Level.WARN, true)));
     if (!level.isLessSpecificThan(Level.DEBUG)) {
       getLoggerConfig("org.apache.ratis").addFilter(new RatisLogFilter());
-      // It repeats every five seconds that a node does not answer. StatusGossip says it once.
-      String transport = "org.apache.ratis.grpc";
-      addLogger(transport, new LoggerConfig(transport, Level.ERROR, true));
     }
   }
 

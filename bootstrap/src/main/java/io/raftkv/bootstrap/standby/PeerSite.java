@@ -96,7 +96,7 @@ public final class PeerSite {
       try {
         NodeRequest request =
             new NodeRequest(node.resolve(target), sockets(node), CONNECT, silence)
-                .header("X-Raft-Labels", "true") // an earlier version cannot decode them
+                .header("X-Raft-Labels", "true") // without it, 1.3.0 leaves the labels out
                 .header("X-API-Key", apiKey);
         T result =
             (body == null ? request : request.post(body))

@@ -151,23 +151,15 @@ public sealed interface AccessChange {
     return 128 + ApiKey.NAME_BYTES_MAX + key.scope().bytes();
   }
 
-  /** Returns whether the change adds a user or role with a name that version 0.2.0 cannot read. */
-  default boolean addsExtendedName() {
-    return (this instanceof AddUser(User user) && user.hasExtendedName())
-        || (this instanceof AddRole(NamedRole role) && role.hasExtendedName());
-  }
-
-  /** Returns the oldest {@link BatchFormat} that can express the change. */
+  /** Returns the {@link BatchFormat} that the change needs. */
   default int format() {
-    return switch (this) {
-      case AddUser(User user) when user.scope().tenancy() != null -> BatchFormat.THIRTEENTH;
-      case AccessChange _ when addsExtendedName() -> BatchFormat.FIFTH;
-      case AddUser(User user) -> user.scope().format();
-      case SetScope set -> set.scope().format();
-      case UpdateUser _ -> BatchFormat.THIRTEENTH;
-      case RoleChange _ -> BatchFormat.THIRD;
-      default -> BatchFormat.FIRST;
-    };
+    return BatchFormat.thirteenthIf(
+        switch (this) {
+          case AddUser(User user) -> user.hasTenancy();
+          case SetScope set -> set.scope().tenancy() != null;
+          case UpdateUser _ -> true;
+          default -> false;
+        });
   }
 
   /** Returns the same change with another scope, if it gives a user one. */

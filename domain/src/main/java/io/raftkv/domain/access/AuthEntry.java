@@ -5,11 +5,6 @@ import java.nio.charset.StandardCharsets;
 /** An entry of the {@link AuthState}, as snapshots store it. */
 public sealed interface AuthEntry
     permits AuthRevision, NamedRole, User, ApiKey, RevokedToken, AuthEnabled {
-  /** Returns whether this is a user or role with a name that version 0.2.0 cannot read. */
-  default boolean hasExtendedName() {
-    return (this instanceof User user && User.isExtendedName(user.name()))
-        || (this instanceof NamedRole role && User.isExtendedName(role.name()));
-  }
 
   /** Returns whether this is a user with a {@link Tenancy}, which version 1.3.0 cannot read. */
   default boolean hasTenancy() {

@@ -35,9 +35,9 @@ public record LeaseOwner(@Nullable Key root, @Nullable UUID holder) {
         || (equals(NO_ROOT) && caller.scope().root() == null);
   }
 
-  /** Returns the oldest {@link BatchFormat} that can express the owner. */
+  /** Returns the {@link BatchFormat} that the owner needs. */
   public int format() {
-    return holder == null ? BatchFormat.FIFTH : BatchFormat.THIRTEENTH;
+    return BatchFormat.thirteenthIf(holder != null);
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.raftkv.domain.access;
 
-import io.raftkv.domain.BatchFormat;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
@@ -88,14 +87,6 @@ public record Scope(@Nullable List<Key> prefixes, @Nullable Key root, @Nullable 
   /** Returns the approximate size with the tenancy, in bytes. */
   public int approximateBytes() {
     return bytes() + (tenancy == null ? 0 : tenancy.approximateBytes());
-  }
-
-  /** Returns the oldest {@link BatchFormat} that can express the scope. */
-  int format() {
-    if (tenancy != null) {
-      return BatchFormat.THIRTEENTH;
-    }
-    return root == null ? BatchFormat.FIRST : BatchFormat.THIRD;
   }
 
   public boolean isAll() {

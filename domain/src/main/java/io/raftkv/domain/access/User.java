@@ -97,11 +97,6 @@ public record User(
     return scope.equals(Scope.NONE);
   }
 
-  /** Returns whether a valid name has a character that version 0.2.0 refuses. */
-  static boolean isExtendedName(String name) {
-    return name.chars().anyMatch(c -> EXTENDED_CHARS.indexOf(c) >= 0);
-  }
-
   /**
    * Returns whether the text is a valid name: 1 to 64 ASCII letters, digits, or any of . _ @ - : /
    * + =

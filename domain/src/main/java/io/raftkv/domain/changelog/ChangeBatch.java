@@ -32,12 +32,6 @@ public record ChangeBatch(
     records = List.copyOf(records);
   }
 
-  /** Returns the same batch for a reader that knows no labels. */
-  public ChangeBatch withoutLabels() {
-    List<ChangeRecord> plain = records.stream().map(ChangeRecord::withoutLabel).toList();
-    return new ChangeBatch(storeId, from, to, completeMillis, end, plain);
-  }
-
   /** Returns whether this batch shows that the position is of another history. */
   public boolean contradicts(ChangePosition position) {
     return from.contradicts(position)

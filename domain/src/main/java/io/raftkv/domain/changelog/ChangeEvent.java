@@ -1,6 +1,7 @@
 package io.raftkv.domain.changelog;
 
 import io.raftkv.domain.BatchFormat;
+import io.raftkv.domain.OldestRelease;
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.LeaseOwner;
 import io.raftkv.domain.key.Key;
@@ -38,8 +39,7 @@ public sealed interface ChangeEvent {
   /**
    * A compaction of the first group's history.
    *
-   * @param revision negative if the compacted history before {@code -revision} is also dropped.
-   *     Earlier versions take that for a compaction of nothing
+   * @param revision negative if the compacted history before {@code -revision} is also dropped
    */
   record Compacted(long revision) implements ChangeEvent {}
 
@@ -77,16 +77,22 @@ public sealed interface ChangeEvent {
    */
   record Resolved(UUID id, long prepared) implements Ordering {}
 
-  /** Returns the oldest {@link BatchFormat} in which a standby can take the event. */
+  /** Returns the {@link BatchFormat} that the event needs. */
   default int format() {
     return switch (this) {
-      case KeptTogether _, SplitAllowed _ -> BatchFormat.EIGHTH;
-      case AccessChanged(AccessChange change) -> Math.max(BatchFormat.SEVENTH, change.format());
-      case LeaseGranted(_, _, LeaseOwner owner) when owner != null && owner.holder() != null ->
-          owner.format();
-      case LeaseGranted granted -> BatchFormat.withLease(granted.id(), BatchFormat.SEVENTH);
-      default -> BatchFormat.SEVENTH;
+      case AccessChanged(AccessChange change) -> change.format();
+      case LeaseGranted(_, _, LeaseOwner owner) when owner != null -> owner.format();
+      default -> OldestRelease.FORMAT;
     };
+  }
+
+  /** Returns the newest {@link #format} of the events. */
+  static int formatOf(List<ChangeEvent> events) {
+    int format = OldestRelease.FORMAT;
+    for (ChangeEvent event : events) {
+      format = Math.max(format, event.format());
+    }
+    return format;
   }
 
   /** Returns the approximate size in memory and in a file, in bytes. */

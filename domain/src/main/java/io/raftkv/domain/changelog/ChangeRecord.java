@@ -149,17 +149,8 @@ public record ChangeRecord(
     return this;
   }
 
-  /** Returns the oldest {@link BatchFormat} in which a standby can take the record. */
+  /** Returns the {@link BatchFormat} that the record needs. */
   public int format() {
-    int format = isPiece() ? BatchFormat.NINTH : BatchFormat.SEVENTH;
-    for (KeyWrite write : keys) {
-      if (write.content() != null) {
-        format = BatchFormat.withLease(write.content().lease(), format);
-      }
-    }
-    for (ChangeEvent event : events) {
-      format = Math.max(format, event.format());
-    }
-    return label == null ? format : Math.max(format, BatchFormat.TWELFTH);
+    return ChangeEvent.formatOf(events);
   }
 }

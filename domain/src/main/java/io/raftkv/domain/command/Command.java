@@ -1,6 +1,7 @@
 package io.raftkv.domain.command;
 
 import io.raftkv.domain.BatchFormat;
+import io.raftkv.domain.OldestRelease;
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.AuthContext;
@@ -21,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * A change to the store that a client, or the store itself, proposes to the log. The state machine
  * applies commands in log order, and each command completely or not at all.
  *
- * <p>Each command states its own size and format. Its family decides who may send it: a {@link
- * KeyCommand} states its keys, and a {@link Maintenance} the right that it needs.
+ * <p>Each command states its own size. Its family decides who may send it: a {@link KeyCommand}
+ * states its keys, and a {@link Maintenance} the right that it needs.
  *
  * <p>The state machine has no clock, so the proposer puts times into commands. A deadline is an
  * absolute time in milliseconds since the epoch, or {@link #NO_DEADLINE}.
@@ -43,8 +44,10 @@ public sealed interface Command {
    */
   int sizeBytes();
 
-  /** Returns the oldest {@link BatchFormat} that can express the command. */
-  int format();
+  /** Returns the {@link BatchFormat} that a node must know to apply the command. */
+  default int format() {
+    return OldestRelease.FORMAT;
+  }
 
   /** Returns the most keys that the command can write; an estimate for ranges and leases. */
   default int keysWritten() {
@@ -83,11 +86,6 @@ public sealed interface Command {
     default int sizeBytes() {
       return 32 + key().size();
     }
-
-    @Override
-    default int format() {
-      return formatOf(key());
-    }
   }
 
   /** A change to one key. It can be a command by itself or part of a {@link Batch}. */
@@ -122,6 +120,11 @@ public sealed interface Command {
     default int keysWritten() {
       return command().keysWritten();
     }
+
+    @Override
+    default int format() {
+      return command().format();
+    }
   }
 
   /**
@@ -140,11 +143,6 @@ public sealed interface Command {
     @Override
     public int sizeBytes() {
       return 48 + key.size() + value.size();
-    }
-
-    @Override
-    public int format() {
-      return lease == NO_LEASE ? formatOf(key) : BatchFormat.withLease(lease, BatchFormat.SECOND);
     }
   }
 
@@ -170,11 +168,6 @@ public sealed interface Command {
     @Override
     public int sizeBytes() {
       return 16 + sizeOf(changes);
-    }
-
-    @Override
-    public int format() {
-      return formatOf(changes);
     }
   }
 
@@ -224,16 +217,6 @@ public sealed interface Command {
       }
       return sum;
     }
-
-    @Override
-    public int format() {
-      int format = Math.max(formatOf(then), formatOf(otherwise));
-      for (Comparison one : comparisons) {
-        boolean isOfLease = one.operand() instanceof Comparison.Operand.Lease;
-        format = Math.max(format, isOfLease ? BatchFormat.SECOND : formatOf(one.key()));
-      }
-      return format;
-    }
   }
 
   /**
@@ -278,11 +261,6 @@ public sealed interface Command {
       }
       return sum;
     }
-
-    @Override
-    public int format() {
-      return BatchFormat.SECOND;
-    }
   }
 
   /**
@@ -307,11 +285,6 @@ public sealed interface Command {
     @Override
     public int sizeBytes() {
       return 16 + branches.approximateBytes();
-    }
-
-    @Override
-    public int format() {
-      return branches.format();
     }
   }
 
@@ -339,11 +312,6 @@ public sealed interface Command {
     @Override
     public int sizeBytes() {
       return 16;
-    }
-
-    @Override
-    public int format() {
-      return BatchFormat.SECOND;
     }
   }
 
@@ -373,11 +341,6 @@ public sealed interface Command {
     @Override
     public int sizeBytes() {
       return 16;
-    }
-
-    @Override
-    public int format() {
-      return BatchFormat.SECOND;
     }
   }
 
@@ -416,10 +379,7 @@ public sealed interface Command {
 
     @Override
     public int format() {
-      if (id.fingerprint() != RequestId.NO_FINGERPRINT) {
-        return Math.max(BatchFormat.THIRTEENTH, command.format());
-      }
-      return Math.max(fence == null ? BatchFormat.FIRST : BatchFormat.SIXTH, command.format());
+      return BatchFormat.thirteenthIf(id.fingerprint() != RequestId.NO_FINGERPRINT);
     }
   }
 
@@ -445,11 +405,6 @@ public sealed interface Command {
     public int sizeBytes() {
       return 64 + command.sizeBytes();
     }
-
-    @Override
-    public int format() {
-      return command.format();
-    }
   }
 
   /**
@@ -472,22 +427,6 @@ public sealed interface Command {
     public int sizeBytes() {
       return label.approximateBytes() + command.sizeBytes();
     }
-
-    @Override
-    public int format() {
-      return Math.max(BatchFormat.TWELFTH, command.format());
-    }
-  }
-
-  /** Returns the same command for nodes that know no labels. */
-  default Command withoutLabels() {
-    return switch (this) {
-      case Labeled labeled -> labeled.command();
-      case StandbyOp(
-              StandbyCommand.Advance(long expected, var next, StandbyCommand.Replay replay)) ->
-          new StandbyOp(new StandbyCommand.Advance(expected, next, replay.withoutLabels()));
-      default -> this;
-    };
   }
 
   /** Returns the same command for nodes that know no fingerprints of requests. */
@@ -527,7 +466,7 @@ public sealed interface Command {
 
     /**
      * Returns the command that drops the compacted history before a revision. It names a key at the
-     * revision 0, so it changes no state, and nodes of every version can apply it.
+     * revision 0, so it changes no state.
      */
     public static Expire droppingHistory(long revision) {
       ByteBuffer name =
@@ -556,13 +495,6 @@ public sealed interface Command {
     @Override
     public int sizeBytes() {
       return 16 + expired.stream().mapToInt(one -> 16 + one.key().size()).sum();
-    }
-
-    @Override
-    public int format() {
-      return expired.stream()
-          .mapToInt(one -> formatOf(one.key()))
-          .reduce(BatchFormat.FIRST, Math::max);
     }
   }
 
@@ -644,11 +576,6 @@ public sealed interface Command {
     public int sizeBytes() {
       return 16;
     }
-
-    @Override
-    public int format() {
-      return BatchFormat.FIRST;
-    }
   }
 
   /**
@@ -688,7 +615,7 @@ public sealed interface Command {
 
     @Override
     public int format() {
-      return BatchFormat.withLease(id, owner == null ? BatchFormat.SECOND : owner.format());
+      return owner == null ? OldestRelease.FORMAT : owner.format();
     }
   }
 
@@ -697,11 +624,6 @@ public sealed interface Command {
     @Override
     public int sizeBytes() {
       return 32;
-    }
-
-    @Override
-    public int format() {
-      return BatchFormat.SECOND;
     }
   }
 
@@ -724,11 +646,6 @@ public sealed interface Command {
     @Override
     public int sizeBytes() {
       return 32 + 16 * leases.size();
-    }
-
-    @Override
-    public int format() {
-      return BatchFormat.SECOND;
     }
   }
 
@@ -757,11 +674,6 @@ public sealed interface Command {
     public int sizeBytes() {
       return 32 + 24 * leases.size();
     }
-
-    @Override
-    public int format() {
-      return BatchFormat.TENTH;
-    }
   }
 
   /**
@@ -788,17 +700,13 @@ public sealed interface Command {
     return command.sizeBytes();
   }
 
-  /** Returns the oldest {@link BatchFormat} that can express all the commands. */
+  /** Returns the newest {@link #format} of the commands. */
   static int formatOf(List<? extends Command> commands) {
-    int format = BatchFormat.FIRST;
+    int format = OldestRelease.FORMAT;
     for (Command command : commands) {
       format = Math.max(format, command.format());
     }
     return format;
-  }
-
-  private static int formatOf(Key key) {
-    return key.size() > BatchFormat.SHORT_KEY_MAX ? BatchFormat.SECOND : BatchFormat.FIRST;
   }
 
   private static int sizeOf(List<Change> changes) {

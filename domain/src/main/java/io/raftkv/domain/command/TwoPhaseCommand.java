@@ -93,21 +93,15 @@ public sealed interface TwoPhaseCommand {
     };
   }
 
-  /** Returns the oldest {@link BatchFormat} that can express the step. */
+  /** Returns the {@link BatchFormat} that the step needs. */
   default int format() {
-    return switch (this) {
-      case RecordOutcome step ->
-          step.recorded().hasFingerprint() ? BatchFormat.THIRTEENTH : BatchFormat.SIXTH;
-      case Commit(_, _, _, RecordedOutcome recorded)
-          when recorded != null && recorded.hasFingerprint() ->
-          BatchFormat.THIRTEENTH;
-      case Commit commit ->
-          commit.secondaryWrites().stream()
-              .mapToInt(writes -> Mutation.formatOf(writes.mutations()))
-              .reduce(Mutation.formatOf(commit.primaryWrites()), Math::max);
-      case Resolve resolve -> Mutation.formatOf(resolve.mutations());
-      default -> BatchFormat.FOURTH;
-    };
+    return BatchFormat.thirteenthIf(
+        switch (this) {
+          case RecordOutcome step -> step.recorded().hasFingerprint();
+          case Commit(_, _, _, RecordedOutcome recorded) ->
+              recorded != null && recorded.hasFingerprint();
+          default -> false;
+        });
   }
 
   /** Works as {@link Command#withoutFingerprint}. */

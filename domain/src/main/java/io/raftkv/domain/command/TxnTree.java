@@ -1,6 +1,5 @@
 package io.raftkv.domain.command;
 
-import io.raftkv.domain.BatchFormat;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
@@ -213,25 +212,5 @@ public record TxnTree(List<Condition> conditions, List<Step> then, List<Step> ot
           };
     }
     return sum;
-  }
-
-  /** Works as {@link Command#format}. */
-  int format() {
-    return Math.max(format(then), format(otherwise));
-  }
-
-  private static int format(List<Step> steps) {
-    int format = BatchFormat.SECOND;
-    for (Step step : steps) {
-      format =
-          switch (step) {
-            case Step.Nested(TxnTree branches) -> Math.max(format, branches.format());
-            case Write.Put(Command.Put put) -> Math.max(format, put.format());
-            case Write.Rewrite(_, _, Lifetime(_, long lease)) ->
-                BatchFormat.withLease(lease, format);
-            case Write.Rewrite _, Write.Delete _ -> format;
-          };
-    }
-    return format;
   }
 }

@@ -110,12 +110,7 @@ final class BlockBuilder {
     attachments.removeIf(
         one -> one.value() instanceof StoredValue stored && stored.location() instanceof LazyValue);
     return new HistoryBlock(
-        from,
-        to,
-        leastPrepared,
-        store.codec().encodeRecords(records),
-        attachments,
-        records.stream().anyMatch(HistoryRecord::hasLabel));
+        from, to, leastPrepared, store.codec().encodeRecords(records), attachments);
   }
 
   /** Returns the index of the block. */

@@ -10,15 +10,9 @@ import org.jspecify.annotations.Nullable;
  * The encoded records between two places.
  *
  * @param leastPrepared the least {@link HistoryRecord#prepared} of the records
- * @param hasLabels whether a record has a label, which earlier versions cannot read
  */
 record HistoryBlock(
-    Mark from,
-    Mark to,
-    long leastPrepared,
-    Value value,
-    List<HistoryPart.Attachment> attachments,
-    boolean hasLabels) {
+    Mark from, Mark to, long leastPrepared, Value value, List<HistoryPart.Attachment> attachments) {
   private static final int OVERHEAD_BYTES = 100;
   private static final int ATTACHMENT_BYTES = 20;
 
@@ -27,7 +21,7 @@ record HistoryBlock(
   }
 
   HistoryBlock with(Value other) {
-    return new HistoryBlock(from, to, leastPrepared, other, attachments, hasLabels);
+    return new HistoryBlock(from, to, leastPrepared, other, attachments);
   }
 
   /** Returns what the block counts as in the {@link Retention}. */

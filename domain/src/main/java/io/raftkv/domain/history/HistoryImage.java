@@ -31,12 +31,6 @@ public final class HistoryImage {
     return blocks.isEmpty() && index.pending().isEmpty();
   }
 
-  /** Returns whether a record has a label, which earlier versions cannot read. */
-  public boolean hasLabels() {
-    return blocks.stream().anyMatch(HistoryBlock::hasLabels)
-        || index.pending().stream().anyMatch(HistoryRecord::hasLabel);
-  }
-
   /** Works as {@link ChangeHistory#floor}. */
   public long floor() {
     return beginning.floor();
@@ -82,8 +76,7 @@ public final class HistoryImage {
 
   private static void visit(HistoryBlock block, Consumer<HistoryPart> visitor) {
     block.attachments().forEach(visitor);
-    visitor.accept(
-        new HistoryPart.Block(block.to(), block.leastPrepared(), block.value(), block.hasLabels()));
+    visitor.accept(new HistoryPart.Block(block.to(), block.leastPrepared(), block.value()));
   }
 
   private static void visit(IndexSegment segment, Consumer<HistoryPart> visitor) {

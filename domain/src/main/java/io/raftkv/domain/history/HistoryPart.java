@@ -36,8 +36,7 @@ public sealed interface HistoryPart {
   record Attachment(int offset, Value value) implements HistoryPart {}
 
   /** A {@link HistoryBlock}, which begins at the end of the one before. */
-  record Block(Mark to, long leastPrepared, Value value, boolean hasLabels)
-      implements HistoryPart {}
+  record Block(Mark to, long leastPrepared, Value value) implements HistoryPart {}
 
   /** A page of the index, with its first entry. */
   record Page(IndexEntry first, Value value) implements HistoryPart {}

@@ -61,10 +61,6 @@ public record HistoryRecord(
     return kind != Kind.MOVED && !changes.changes().isEmpty();
   }
 
-  boolean hasLabel() {
-    return changes.label() != null;
-  }
-
   /** Returns whether the record has a version that it has replaced or removed. */
   boolean replaces() {
     return changes.changes().stream().anyMatch(change -> change.before() != null);

@@ -43,9 +43,9 @@ public final class PartLoader {
       case HistoryPart.Transfer(TransferJournal.Entry entry) -> transfers.add(entry);
       case HistoryPart.Attachment(int offset, Value value) ->
           attachments.add(new HistoryPart.Attachment(offset, kept(value)));
-      case HistoryPart.Block(Mark to, long leastPrepared, Value value, boolean hasLabels) -> {
+      case HistoryPart.Block(Mark to, long leastPrepared, Value value) -> {
         require(to.position() > end.position() && to.revision() >= end.revision());
-        packed.add(new HistoryBlock(end, to, leastPrepared, kept(value), attachments, hasLabels));
+        packed.add(new HistoryBlock(end, to, leastPrepared, kept(value), attachments));
         attachments.clear();
         end = to;
       }

@@ -36,7 +36,6 @@ public final class LeaseTable {
       new ConcurrentSkipListSet<>(BY_LEASE_AND_KEY);
   private final List<Consumer<Lease>> endListeners = new CopyOnWriteArrayList<>();
   private final ConcurrentNavigableMap<Key, Owned> byRoot = new ConcurrentSkipListMap<>();
-  private volatile boolean hasHadCheckpoint;
   private volatile @Nullable KeySpace authority;
 
   @DomainOnly
@@ -55,11 +54,6 @@ public final class LeaseTable {
   /** Returns the lease; null if there is none with this id. */
   public @Nullable Lease get(long id) {
     return leases.get(id);
-  }
-
-  /** Returns whether this table has ever held a checkpoint. Replicas may differ in that. */
-  public boolean hasHadCheckpoint() {
-    return hasHadCheckpoint;
   }
 
   public int size() {
@@ -179,9 +173,8 @@ public final class LeaseTable {
   /** Replaces a lease by the same one with another checkpoint. */
   @DomainOnly
   public void update(Lease lease) {
-    if (lease.checkpoint() > 0) {
-      hasHadCheckpoint = true;
-    }
+    if (lease.checkpoint() > 0) {}
+
     leases.put(lease.id(), lease);
   }
 

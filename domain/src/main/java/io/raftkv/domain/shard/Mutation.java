@@ -1,6 +1,5 @@
 package io.raftkv.domain.shard;
 
-import io.raftkv.domain.BatchFormat;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
@@ -42,16 +41,5 @@ public sealed interface Mutation {
               };
     }
     return sum;
-  }
-
-  /** Returns the oldest {@link BatchFormat} that can express the mutations. */
-  static int formatOf(List<Mutation> mutations) {
-    int format = BatchFormat.FOURTH;
-    for (Mutation mutation : mutations) {
-      if (mutation instanceof Put put) {
-        format = BatchFormat.withLease(put.lease(), format);
-      }
-    }
-    return format;
   }
 }

@@ -205,30 +205,16 @@ public sealed interface ShardCommand {
     };
   }
 
-  /** Returns the oldest {@link BatchFormat} that can express the step. */
+  /** Returns the {@link BatchFormat} that the step needs. */
   default int format() {
-    return switch (this) {
-      case InstallAuthState(var entries) when entries.stream().anyMatch(AuthEntry::hasTenancy) ->
-          BatchFormat.THIRTEENTH;
-      case AmendAuthState(_, var removed, var added)
-          when Stream.concat(removed.stream(), added.stream()).anyMatch(AuthEntry::hasTenancy) ->
-          BatchFormat.THIRTEENTH;
-      case RequireFences _ -> BatchFormat.SIXTH;
-      case Append _, AmendAuthState _, Renumber _, Cancel _, KeepExpired _ -> BatchFormat.FIFTH;
-      case CopyLease copy -> formatOf(List.of(copy.lease()));
-      case EndCopies end -> formatOf(end.leases());
-      case Ingest ingest ->
-          Math.max(formatOf(ingest.leases()), TransferredKey.formatOf(ingest.transferredKeys()));
-      default -> BatchFormat.FOURTH;
-    };
-  }
-
-  private static int formatOf(List<TransferredKey.LeaseCopy> leases) {
-    int format = BatchFormat.FOURTH;
-    for (TransferredKey.LeaseCopy lease : leases) {
-      format = BatchFormat.withLease(lease.id(), format);
-    }
-    return format;
+    Stream<AuthEntry> entries =
+        switch (this) {
+          case InstallAuthState(var all) -> all.stream();
+          case AmendAuthState(_, var removed, var added) ->
+              Stream.concat(removed.stream(), added.stream());
+          default -> Stream.empty();
+        };
+    return BatchFormat.thirteenthIf(entries.anyMatch(AuthEntry::hasTenancy));
   }
 
   /** Returns the approximate size in memory and in the log, in bytes. */

@@ -188,13 +188,6 @@ public final class ShardMap {
     return shard.isMoving() && live.stream().noneMatch(other -> dependsOn(shard, other));
   }
 
-  /** Returns whether an earlier transfer to or from the shard's partner is under way. */
-  public boolean followsAnother(Shard shard) {
-    return live.stream()
-        .anyMatch(
-            other -> other.occupies(shard.partner()) && OLDEST_FIRST.compare(other, shard) < 0);
-  }
-
   private boolean dependsOn(Shard later, Shard earlier) {
     Shard parent = find(earlier.partner());
     return parent != null

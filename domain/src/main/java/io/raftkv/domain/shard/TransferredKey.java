@@ -1,9 +1,7 @@
 package io.raftkv.domain.shard;
 
-import io.raftkv.domain.BatchFormat;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,16 +53,5 @@ public record TransferredKey(Key key, @Nullable Content content) {
   /** Returns the approximate size in memory and in the log, in bytes. */
   public int approximateBytes() {
     return 64 + key.size() + (content == null ? 0 : content.value().size());
-  }
-
-  /** Returns the oldest {@link BatchFormat} that can express the keys. */
-  public static int formatOf(List<TransferredKey> keys) {
-    int format = BatchFormat.FOURTH;
-    for (TransferredKey key : keys) {
-      if (key.content() != null) {
-        format = BatchFormat.withLease(key.content().lease(), format);
-      }
-    }
-    return format;
   }
 }

@@ -1,6 +1,7 @@
 package io.raftkv.domain.standby;
 
 import io.raftkv.domain.BatchFormat;
+import io.raftkv.domain.OldestRelease;
 import io.raftkv.domain.changelog.ChangeEvent;
 import io.raftkv.domain.changelog.ChangeRecord;
 import io.raftkv.domain.shard.ShardCommand;
@@ -86,10 +87,6 @@ public sealed interface StandbyCommand {
     public Replay {
       records = List.copyOf(records);
     }
-
-    public Replay withoutLabels() {
-      return new Replay(records.stream().map(ChangeRecord::withoutLabel).toList(), renumbers);
-    }
   }
 
   /** Returns the number of keys or records that the command writes; at least 1. */
@@ -103,28 +100,14 @@ public sealed interface StandbyCommand {
         });
   }
 
-  /** Returns the oldest {@link BatchFormat} that can express the command. */
+  /** Returns the {@link BatchFormat} that the command needs. */
   default int format() {
     return switch (this) {
-      case TakeOver _, CompactOwn _ -> BatchFormat.EIGHTH;
-      case Advance(_, StandbyState next, Step step) ->
-          formatOf(step, next.isWithinRecord() ? BatchFormat.NINTH : BatchFormat.SEVENTH);
-      default -> BatchFormat.SEVENTH;
-    };
-  }
-
-  private static int formatOf(Step step, int least) {
-    return switch (step) {
-      case Copy(var events, var keys) ->
-          events.stream()
-              .mapToInt(ChangeEvent::format)
-              .reduce(Math.max(least, TransferredKey.formatOf(keys)), Math::max);
-      case Replay(var records, boolean renumbers) ->
-          records.stream()
-              .mapToInt(ChangeRecord::format)
-              .reduce(renumbers ? Math.max(least, BatchFormat.EIGHTH) : least, Math::max);
-      case CopyAuthState(var amendment) -> Math.max(least, amendment.format());
-      case BeginCopy _ -> least;
+      case Advance(_, _, Copy(var events, _)) -> ChangeEvent.formatOf(events);
+      case Advance(_, _, Replay(var records, _)) ->
+          records.stream().mapToInt(ChangeRecord::format).max().orElse(OldestRelease.FORMAT);
+      case Advance(_, _, CopyAuthState(var amendment)) -> amendment.format();
+      default -> OldestRelease.FORMAT;
     };
   }
 

@@ -106,7 +106,7 @@ function keyRow(key, refresh) {
       }), { look: 'small' })));
 }
 
-/** Returns the user's role and its named roles. During an update, an older node may not send the latter. */
+/** Returns the user's role and its named roles. */
 function roles({ role, named_roles: names = [] }) {
   const own = role === 'none' && names.length > 0 ? [] : [el('span', {}, role)];
   return [...own, ...names.map((name) => el('span', { class: 'badge' }, name))];

@@ -60,7 +60,7 @@ export function isReachable(name) {
 
 /**
  * Returns the URL of a request, and the form that has its key and query if they are too long for a
- * URL. Keys are in Base64 only if need be, because older nodes lack that.
+ * URL. Keys are in Base64 only if need be.
  */
 function targetOf(path, key, query, hasBody) {
   const named = KEY_PARAMETERS.filter((name) => name in query);

@@ -4,7 +4,7 @@ import { json } from './api.js';
 import { tell } from './dialogs.js';
 import { el, linkTo } from './dom.js';
 
-/** @typedef {{id: string | null, message: string}} Label The id is null at an older server. */
+/** @typedef {{id: string, message: string}} Label */
 
 const MESSAGE_CHARS_MAX = 200;
 
@@ -17,14 +17,7 @@ const request = json;
  */
 export async function beginChange(message = '') {
   const shortened = message.slice(0, MESSAGE_CHARS_MAX).replace(/\p{Surrogate}/gu, '\ufffd');
-  try {
-    return { id: (await request('POST', 'changes')).id, message: shortened };
-  } catch (fault) {
-    if ([404, 405].includes(/** @type {{status: number}} */ (fault).status)) {
-      return { id: null, message: shortened };
-    }
-    throw fault;
-  }
+  return { id: (await request('POST', 'changes')).id, message: shortened };
 }
 
 /**

@@ -90,8 +90,8 @@ class Facts {
     this.#numbers.changes.parentElement.hidden = alone;
     refill(this.#numbers.keys, count(stats.key_count));
     this.#numbers.memory.parentElement.hidden = !own?.quota_bytes;
-    if (own?.quota_bytes) { // older servers do not tell it, and a user with a root gets 0
-      refill(this.#numbers.memory, `${bytes(own.size_bytes)} of ${bytes(own.limit_bytes ?? own.quota_bytes)}`);
+    if (own?.quota_bytes) { // a user with a root gets 0
+      refill(this.#numbers.memory, `${bytes(own.size_bytes)} of ${bytes(own.limit_bytes)}`);
     }
     refill(this.#numbers.revision, stats.revision === null ? 'unknown' : count(stats.revision));
     this.#numbers.history.parentElement.hidden = !stats.history_since;

@@ -109,11 +109,8 @@ export async function readRights() {
 }
 
 function known(user) {
-  // During an update, an older node may not send the credential, or its permissions.
-  const { role, scopes, root, permissions } = user.credential ?? user;
-  const access = role === 'read' ? 'read' : 'readwrite';
-  const ofScopes = (scopes.length === 0 ? [''] : scopes).map((prefix) => ({ access, prefix }));
-  who = { open: false, user, role, scopes, root, permissions: permissions ?? ofScopes };
+  const { role, scopes, root, permissions } = user.credential;
+  who = { open: false, user, role, scopes, root, permissions };
 }
 
 /** Signs in with a name and a password, and gets a token. */

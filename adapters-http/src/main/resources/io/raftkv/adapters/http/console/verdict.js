@@ -73,8 +73,8 @@ function clusterTroubles(now) {
 }
 
 /**
- * Returns the alarms as {ids, message}, with the members that raise them. Members of older versions
- * have none. Alarms that repeat what the states of the members say are left out.
+ * Returns the alarms as {ids, message}, with the members that raise them. Alarms that repeat what the
+ * states of the members say are left out.
  */
 function alarmsOf({ nodes, leadership }) {
   const repeated = [

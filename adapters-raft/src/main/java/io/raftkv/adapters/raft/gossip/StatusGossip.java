@@ -8,6 +8,7 @@ import io.raftkv.adapters.raft.group.ServingState;
 import io.raftkv.adapters.raft.member.Incarnation;
 import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.member.Member;
+import io.raftkv.adapters.raft.message.OlderReleaseException;
 import io.raftkv.adapters.raft.message.PeerMessage;
 import io.raftkv.adapters.raft.message.PeerStatus;
 import io.raftkv.adapters.raft.network.RemovalCheck;
@@ -17,6 +18,8 @@ import io.raftkv.adapters.raft.replica.Members;
 import io.raftkv.adapters.raft.replica.Replica;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import io.raftkv.adapters.raft.rpc.Duplicates;
+import io.raftkv.adapters.raft.rpc.PeerGroups;
+import io.raftkv.adapters.raft.rpc.ReleaseCheck;
 import io.raftkv.adapters.raft.rpc.TimelineCheck.Caller;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.clock.StoreClock;
@@ -63,6 +66,7 @@ public final class StatusGossip {
   private final RaftThreads threads;
   private final StoreClock clock;
   private final Duplicates duplicates;
+  private final ReleaseCheck releases;
   private final IdleRounds idleRounds;
 
   /**
@@ -91,8 +95,9 @@ public final class StatusGossip {
       PeerStatusTable reports,
       DivergenceDetector divergence,
       StoreClock clock,
-      Duplicates duplicates) {
-    this.duplicates = duplicates;
+      PeerGroups groups) {
+    this.duplicates = groups.duplicates();
+    this.releases = groups.releases();
     this.identity = context.identity();
     this.joinState = context.joinState();
     this.serving = context.serving();
@@ -244,6 +249,7 @@ public final class StatusGossip {
           if (response
               instanceof PeerMessage.ReportReply(PeerStatus report, String rejectionReason)) {
             reports.reachability().answered(nodeId);
+            releases.accept(report.nodeId());
             if (unreachable.end(nodeId)) {
               LOG.info("the node {} answers again", nodeId);
             }
@@ -277,7 +283,9 @@ public final class StatusGossip {
             return report;
           }
           inOtherCluster.remove(nodeId);
-          if (identity.isInFirstGroup()) { // once for the node, not for each shard
+          if (error instanceof OlderReleaseException older) {
+            releases.refuse(nodeId, older);
+          } else if (identity.isInFirstGroup()) { // once for the node, not for each shard
             unreachable.begin(nodeId, error);
           }
           return null;
@@ -306,6 +314,7 @@ public final class StatusGossip {
   /** Processes the report of another node, and returns this node's report. */
   public PeerMessage handleReport(PeerStatus report, Caller caller) {
     reports.reachability().called(report.nodeId());
+    releases.accept(report.nodeId());
     if (isExpectedBy(report)) {
       threads.work(() -> abandonOwnCluster("the data are lost"));
     } else if (!caller.isForeign() && showsOldCopy(report)) {
@@ -456,7 +465,8 @@ public final class StatusGossip {
           + " then let it join again (raft.join_addr)";
     }
     if (identity.isInFirstGroup() && duplicates.contains(report.nodeId(), report.address())) {
-      duplicates.add(report.nodeId(), report.address()); // an earlier version goes on calling
+      duplicates.add(report.nodeId(), report.address()); // blocked for as long as it calls
+
       return DUPLICATE
           + ": the member "
           + report.nodeId()

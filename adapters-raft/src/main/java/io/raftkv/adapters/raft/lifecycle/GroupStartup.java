@@ -113,9 +113,7 @@ public final class GroupStartup {
   private LogStart openKnown(
       ReplicaPorts ports, Runnable answerPeers, SnapshotStore.Listener listener)
       throws IOException, NewerFormatException {
-    if (isNamed()) {
-      identity.markClusterNamed();
-    }
+
     Member stored = identity.read();
     answerPeers.run();
     if (stored != null && new ConfigurationFile(options.logFolder(stored.clusterId())).hasPeers()) {

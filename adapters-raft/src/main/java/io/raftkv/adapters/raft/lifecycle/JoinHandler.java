@@ -10,6 +10,7 @@ import io.raftkv.adapters.raft.message.PeerMessage;
 import io.raftkv.adapters.raft.options.StartMode;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import io.raftkv.adapters.raft.rpc.TimelineCheck.Caller;
+import io.raftkv.domain.OldestRelease;
 import java.io.IOException;
 import java.util.Map;
 import java.util.UUID;
@@ -46,6 +47,9 @@ public final class JoinHandler {
           + identity.release().version()
           + ", which cannot read all data of the cluster; start it with the version of the"
           + " members";
+    }
+    if (OldestRelease.isAfter(request.format())) {
+      return "the cluster runs an older release; " + OldestRelease.ADVICE;
     }
     Member member = identity.member();
     if (member == null

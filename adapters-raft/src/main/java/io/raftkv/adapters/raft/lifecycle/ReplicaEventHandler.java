@@ -284,7 +284,7 @@ public final class ReplicaEventHandler implements ReplicaEvents {
         "fetching a snapshot{} from {}: its log begins at entry {}", ofGroup(), leader, firstIndex);
     long term = current.term();
     try (InputStream in =
-        peers.resumableSnapshot(
+        peers.snapshot(
             leader,
             new PeerMessage.FetchSnapshot(clusterId, firstIndex - 1, snapshots.keepsHistory()),
             () -> current.term() == term)) {

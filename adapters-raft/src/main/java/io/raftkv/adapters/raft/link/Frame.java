@@ -13,7 +13,7 @@ public final class Frame {
    */
   static final long STREAMED_RESPONSE = -1;
 
-  /** The id of a request that needs no response. Earlier versions send one, which is ignored. */
+  /** The id of a request that needs no response. */
   static final long NO_RESPONSE = -2;
 
   /** The id of a {@link #PING} which says that a frame of the other node is still arriving. */
@@ -30,7 +30,7 @@ public final class Frame {
 
   /**
    * The kind of a request that tests the connection. Its payload, if any, is the caller's
-   * introduction, which holds for all later requests. Earlier versions ignore the payload.
+   * introduction, which holds for all later requests.
    */
   static final byte PING = 3;
 

@@ -63,10 +63,8 @@ final class FrameLoop {
           continue;
         }
         quietSince = System.nanoTime();
-        if (frame.id() == Frame.STILL_RECEIVING) { // earlier versions respond to such a ping
-          if (frame.kind() == Frame.PING) {
-            receiver.stillReceiving();
-          }
+        if (frame.id() == Frame.STILL_RECEIVING) {
+          receiver.stillReceiving();
           continue;
         }
         if (frame.kind() == Frame.PING) {

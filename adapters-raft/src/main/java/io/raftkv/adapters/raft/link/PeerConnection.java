@@ -114,8 +114,7 @@ public final class PeerConnection implements AutoCloseable {
    *
    * @param deadline the time in which the response must come
    * @return the response, on the thread that has read it. It fails with {@link
-   *     PeerConnectionException}, or with {@link LegacyPeerException} if the other node does not
-   *     know this protocol
+   *     PeerConnectionException}
    */
   public CompletableFuture<byte[]> sendRequest(byte kind, Payload request, Duration deadline) {
     long until = System.nanoTime() + deadline.toNanos();
@@ -265,7 +264,7 @@ public final class PeerConnection implements AutoCloseable {
         LOG.info("the node at {} is called over TLS now", address);
       }
       return secured;
-    } catch (LegacyPeerException refused) {
+    } catch (NoGreetingException refused) {
       if (security.allowsPlain()) {
         return dialPlain(refused.getCause());
       }
@@ -410,7 +409,7 @@ public final class PeerConnection implements AutoCloseable {
         throw new IOException("the other node did not greet");
       }
     } catch (IOException e) {
-      throw new LegacyPeerException(e); // or one that is closing
+      throw new NoGreetingException(e);
     }
   }
 
@@ -545,10 +544,8 @@ public final class PeerConnection implements AutoCloseable {
         request
             .response()
             .completeExceptionally(
-                reason instanceof LegacyPeerException
-                    ? reason
-                    : new PeerConnectionException(
-                        String.valueOf(reason.getMessage()), socket != null, reason));
+                new PeerConnectionException(
+                    String.valueOf(reason.getMessage()), socket != null, reason));
       }
     }
 

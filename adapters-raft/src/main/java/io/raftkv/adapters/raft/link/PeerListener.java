@@ -42,9 +42,6 @@ public final class PeerListener implements AutoCloseable {
    */
   private static final int TLS_BEGINS_MILLIS = 100;
 
-  /** The type of a connection's first TLS record. */
-  private static final byte TLS_HANDSHAKE = 22;
-
   private static final int BACKLOG = 128;
   private static final long PAUSE_NANOS = 10_000_000;
 
@@ -54,7 +51,6 @@ public final class PeerListener implements AutoCloseable {
   private final @Nullable ConnectionSecurity security;
   private final PeerThreads threads;
   private final Service service;
-  private final LegacyHandler legacyHandler;
   private final Set<AutoCloseable> open = ConcurrentHashMap.newKeySet();
   private final CompletableFuture<Boolean> acceptEnded = new CompletableFuture<>();
 
@@ -64,26 +60,12 @@ public final class PeerListener implements AutoCloseable {
     void handle(Frame request, ResponseSink sink) throws IOException;
   }
 
-  /** Takes the connections of nodes that speak gRPC. */
-  public interface LegacyHandler {
-    /**
-     * Serves the connection.
-     *
-     * @param first the bytes that have been read from it
-     * @param tls whether the connection must use TLS
-     * @param ended to be called when the connection ends
-     */
-    void serve(SocketChannel connection, byte[] first, boolean tls, Runnable ended)
-        throws IOException;
-  }
-
   private PeerListener(
       ServerSocketChannel listening,
       ConnectionLimit limit,
       @Nullable ConnectionSecurity security,
       PeerThreads threads,
-      Service service,
-      LegacyHandler legacyHandler)
+      Service service)
       throws IOException {
     this.listening = listening;
     bound = listening.getLocalAddress();
@@ -91,7 +73,6 @@ public final class PeerListener implements AutoCloseable {
     this.security = security;
     this.threads = threads;
     this.service = service;
-    this.legacyHandler = legacyHandler;
   }
 
   /**
@@ -104,8 +85,7 @@ public final class PeerListener implements AutoCloseable {
       ConnectionLimit limit,
       @Nullable ConnectionSecurity security,
       PeerThreads threads,
-      Service service,
-      LegacyHandler legacyHandler)
+      Service service)
       throws IOException {
     boolean isTcp = address instanceof InetSocketAddress;
     ServerSocketChannel listening =
@@ -119,8 +99,7 @@ public final class PeerListener implements AutoCloseable {
       listening.close();
       throw e;
     }
-    PeerListener port =
-        new PeerListener(listening, limit, security, threads, service, legacyHandler);
+    PeerListener port = new PeerListener(listening, limit, security, threads, service);
     threads.start(
         () -> {
           try {
@@ -158,33 +137,21 @@ public final class PeerListener implements AutoCloseable {
 
   private void serve(SocketChannel connection, ConnectionLimit.Slot slot) {
     try {
-      byte[] first = greeting(connection);
+      readMagic(connection);
       slot.markActive();
-      boolean isFramed = Arrays.equals(first, PeerConnection.MAGIC);
       ConnectionSecurity used = security;
-      if (used != null
-          && used.allowsPlain()
-          && (isFramed ? staysSilent(connection) : first[0] != TLS_HANDSHAKE)) {
+      if (used != null && used.allowsPlain() && staysSilent(connection)) {
         used = null;
         slot.markPlain();
       }
-      if (isFramed) {
-        InetAddress caller = InetAddress.getLoopbackAddress();
-        if (connection.getRemoteAddress() instanceof InetSocketAddress tcp) {
-          connection.setOption(StandardSocketOptions.TCP_NODELAY, true);
-          caller = tcp.getAddress();
-        }
-        NonBlockingSocket socket =
-            new NonBlockingSocket(connection, used == null ? null : used.fromNode(caller));
-        new Session(socket, slot).run(caller);
-      } else if (bound instanceof UnixDomainSocketAddress) {
-        throw new IOException("no node speaks gRPC on a Unix socket");
-      } else if (used != null && used.isByToken()) {
-        throw new IOException("no node with a token speaks gRPC");
-      } else {
-        connection.socket().setSoTimeout(0);
-        legacyHandler.serve(connection, first, used != null, slot::leave);
+      InetAddress caller = InetAddress.getLoopbackAddress();
+      if (connection.getRemoteAddress() instanceof InetSocketAddress tcp) {
+        connection.setOption(StandardSocketOptions.TCP_NODELAY, true);
+        caller = tcp.getAddress();
       }
+      NonBlockingSocket socket =
+          new NonBlockingSocket(connection, used == null ? null : used.fromNode(caller));
+      new Session(socket, slot).run(caller);
     } catch (IOException | RuntimeException e) {
       LOG.debug("a connection ended before it was used", e);
       close(connection);
@@ -200,7 +167,7 @@ public final class PeerListener implements AutoCloseable {
     }
   }
 
-  private byte[] greeting(SocketChannel connection) throws IOException {
+  private void readMagic(SocketChannel connection) throws IOException {
     InputStream in;
     if (bound instanceof InetSocketAddress) {
       connection.socket().setSoTimeout(GREETING_MILLIS);
@@ -209,19 +176,9 @@ public final class PeerListener implements AutoCloseable {
       // A Unix socket has no timeout. The limit closes a silent connection when it needs room.
       in = Channels.newInputStream(connection);
     }
-    byte[] first = new byte[PeerConnection.MAGIC.length];
-    int count = 0;
-    while (count < first.length) {
-      int read = in.read(first, count, first.length - count);
-      if (read < 0) {
-        throw new IOException("the connection ended before it began");
-      }
-      count += read;
-      if (first[0] != PeerConnection.MAGIC[0]) {
-        return Arrays.copyOf(first, count);
-      }
+    if (!Arrays.equals(in.readNBytes(PeerConnection.MAGIC.length), PeerConnection.MAGIC)) {
+      throw new IOException("the caller is no node");
     }
-    return first;
   }
 
   private static void close(SocketChannel connection) {

@@ -32,8 +32,8 @@ import org.apache.ratis.util.FileUtils;
  *
  * <p>Format 1: format u32, creation time i64 (nanoseconds; 0 if the file system keeps none), last
  * flushed entry (term i64, index i64), required entry (the same; index -1 for none), CRC32C over
- * all before it. Since 1.2.0 there follow the {@link CommittedTerms}, and another such checksum.
- * Earlier versions ignore both. Thread-safe.
+ * all before it. There follow the {@link CommittedTerms}, and another such checksum. Files from
+ * before 1.2.0 lack both. Thread-safe.
  */
 public final class FlushMark implements Closeable {
   static final String NAME = "flushed";

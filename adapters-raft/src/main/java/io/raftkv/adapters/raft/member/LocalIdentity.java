@@ -1,8 +1,7 @@
 package io.raftkv.adapters.raft.member;
 
 import io.raftkv.application.port.NewerFormatException;
-import io.raftkv.application.port.log.BatchCodec;
-import io.raftkv.domain.BatchFormat;
+import io.raftkv.domain.OldestRelease;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;
@@ -21,7 +20,6 @@ public final class LocalIdentity {
   private final Release release;
   private final MemberFile file;
   private final @Nullable LocalIdentity first;
-  private volatile int silentVotersFormat = BatchCodec.OLDEST_FORMAT;
   private final Incarnation fresh = Incarnation.initial(UUID.randomUUID());
   private volatile @Nullable Member member;
 
@@ -142,18 +140,11 @@ public final class LocalIdentity {
     return formats(voters).max().orElse(release.format());
   }
 
-  /**
-   * Notes that a name is part of the cluster's id. No version before 1.0.0 can be an initial member
-   * then, so one that has never started does not hold back leases, transactions or logins.
-   */
-  public void markClusterNamed() {
-    silentVotersFormat = BatchFormat.EIGHTH;
-  }
-
   private IntStream formats(Set<String> voters) {
     return IntStream.concat(
-        IntStream.of(release.format()),
-        voters.stream().filter(voter -> !voter.equals(nodeId)).mapToInt(this::formatOf));
+            IntStream.of(release.format()),
+            voters.stream().filter(voter -> !voter.equals(nodeId)).mapToInt(this::formatOf))
+        .map(format -> Math.max(format, OldestRelease.FORMAT)); // an older node gets no entries
   }
 
   /**
@@ -167,7 +158,7 @@ public final class LocalIdentity {
       return peer.format();
     }
     if (first == null) {
-      return silentVotersFormat;
+      return OldestRelease.FORMAT;
     }
     Member.Peer node = first.peer(voter);
     return node == null ? release.format() : node.format();

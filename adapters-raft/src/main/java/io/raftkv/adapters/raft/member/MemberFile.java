@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftkv.adapters.raft.support.DurableFiles;
 import io.raftkv.application.port.NewerFormatException;
-import io.raftkv.application.port.log.BatchCodec;
 import java.io.IOException;
 import java.io.StringReader;
 import java.net.URLDecoder;
@@ -76,12 +75,12 @@ public final class MemberFile {
     for (String name : properties.stringPropertyNames()) {
       if (name.startsWith(PEER)) {
         String peer = name.substring(PEER.length());
-        int peerFormat = Math.max(BatchCodec.OLDEST_FORMAT, number(properties, PEER_FORMAT + peer));
+
         peers.put(
             peer,
             new Member.Peer(
                 incarnation(properties, name),
-                peerFormat,
+                number(properties, PEER_FORMAT + peer),
                 advertised(properties, PEER_ADVERTISED + peer)));
       }
     }

@@ -16,7 +16,6 @@ import io.raftkv.adapters.raft.replica.AppliedIndex;
 import io.raftkv.adapters.raft.replica.Members;
 import io.raftkv.adapters.raft.replica.Replica;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
-import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
 import io.raftkv.application.api.admin.Cluster.Election;
@@ -39,8 +38,6 @@ import org.jspecify.annotations.Nullable;
  * to the leader.
  */
 public final class RaftClusterAdmin implements Cluster {
-  /** The batch format by which version 1.0.0 is recognized. */
-  private static final int FORMAT_WITH_LEARNERS = 6;
 
   private final PeerNetwork network;
   private final LocalIdentity identity;
@@ -286,6 +283,9 @@ public final class RaftClusterAdmin implements Cluster {
 
   /** Returns the reason code of a member of which there is no report. */
   private String absenceOf(String name) {
+    if (network.groups().releases().refusalOf(name) != null) {
+      return Member.OUTDATED;
+    }
     return gossip.isInOtherCluster(name) ? Member.OTHER_CLUSTER : Member.UNREACHABLE;
   }
 
@@ -302,9 +302,8 @@ public final class RaftClusterAdmin implements Cluster {
 
   @Override
   public CompletableFuture<ChangeReply> join(JoinRequest newcomer) {
-    return newcomer.learner()
-        ? changeIfUpgraded(ChangeKind.JOIN_AS_LEARNER, newcomer.nodeId(), newcomer.address())
-        : changes.change(ChangeKind.JOIN, newcomer.nodeId(), newcomer.address());
+    ChangeKind kind = newcomer.learner() ? ChangeKind.JOIN_AS_LEARNER : ChangeKind.JOIN;
+    return changes.change(kind, newcomer.nodeId(), newcomer.address());
   }
 
   @Override
@@ -314,17 +313,17 @@ public final class RaftClusterAdmin implements Cluster {
 
   @Override
   public CompletableFuture<ChangeReply> promote(String learner) {
-    return changeIfUpgraded(ChangeKind.PROMOTE, learner, "");
+    return changes.change(ChangeKind.PROMOTE, learner, "");
   }
 
   @Override
   public CompletableFuture<ChangeReply> register(Registration registration) {
-    return changeIfUpgraded(ChangeKind.REGISTER, "", RegistrationText.of(List.of(registration)));
+    return changes.change(ChangeKind.REGISTER, "", RegistrationText.of(List.of(registration)));
   }
 
   @Override
   public CompletableFuture<ChangeReply> unregister(Registration registration) {
-    return changeIfUpgraded(ChangeKind.UNREGISTER, "", RegistrationText.of(List.of(registration)));
+    return changes.change(ChangeKind.UNREGISTER, "", RegistrationText.of(List.of(registration)));
   }
 
   @Override
@@ -335,16 +334,6 @@ public final class RaftClusterAdmin implements Cluster {
   @Override
   public boolean isLearner() {
     return current.members().isLearner(identity.nodeId());
-  }
-
-  /** Makes a change that a leader of an earlier version would not understand, or would undo. */
-  private CompletableFuture<ChangeReply> changeIfUpgraded(
-      ChangeKind kind, String nodeId, String address) {
-    var own = identity.member();
-    return own != null
-            && own.peers().values().stream().anyMatch(peer -> peer.format() < FORMAT_WITH_LEARNERS)
-        ? CompletableFuture.completedFuture(new ChangeReply.Unavailable(Refusal.UPGRADING))
-        : changes.change(kind, nodeId, address);
   }
 
   @Override

@@ -78,8 +78,8 @@ public sealed interface PeerMessage {
   record LeaseRequest(UUID clusterId, LeaseRenewer.Request request) implements LogMessage {}
 
   /**
-   * Says how long the leases still live, as {@link LeaseRenewer.Response.Remaining} does. Since
-   * 1.1.0 the leader's revision follows the times, where earlier versions do not look.
+   * Says how long the leases still live, as {@link LeaseRenewer.Response.Remaining} does. The
+   * leader's revision follows the times.
    */
   record LeasesRemain(List<Long> millis) implements LogMessage {
     public LeasesRemain {
@@ -133,7 +133,7 @@ public sealed interface PeerMessage {
     STEP_DOWN,
     /** The leader transfers the leadership to the named member. */
     TRANSFER,
-    /** A node becomes a member without a vote. Versions before 1.0.0 know no kind from here on. */
+    /** A node becomes a member without a vote. */
     JOIN_AS_LEARNER,
     /** A node joins or moves, if its address is still registered. */
     ADMIT,
@@ -146,8 +146,7 @@ public sealed interface PeerMessage {
   }
 
   /**
-   * Asks any member to add the sender, which has no data. The response is {@link Changed}. Nodes
-   * before 1.3.0 refuse that.
+   * Asks any member to add the sender, which has no data. The response is {@link Changed}.
    *
    * @param token the proof of the sender's {@code raft.cluster_token}, or from 1.3.0 the token
    *     itself; empty if it has none
@@ -166,8 +165,8 @@ public sealed interface PeerMessage {
   record Leave(UUID clusterId, String nodeId) implements NodeMessage {}
 
   /**
-   * Carries a member's report on its swap from etcd, and asks for the receiver's. Nodes before
-   * 1.2.0 refuse that. A reader skips the fields that a later version has added.
+   * Carries a member's report on its swap from etcd, and asks for the receiver's. A reader skips
+   * the fields that a later version has added.
    */
   record Swap(List<String> fields) implements NodeMessage {
     public Swap {
@@ -179,22 +178,15 @@ public sealed interface PeerMessage {
   record Ack() implements NodeMessage {}
 
   /**
-   * Asks for the newest snapshot, as a stream.
+   * The snapshot that a {@link TransferSnapshot} asks for: the newest one.
    *
    * @param leastIndex the entry that the snapshot must cover
-   * @param withHistory whether the history is wanted, too. This version sends it only in a {@link
-   *     TransferSnapshot}, which shows that the receiver can read it
+   * @param withHistory whether the history is wanted, too
    */
-  record FetchSnapshot(UUID clusterId, long leastIndex, boolean withHistory)
-      implements FetchMessage {
-    /** Asks for the snapshot without its history. */
-    public FetchSnapshot(UUID clusterId, long leastIndex) {
-      this(clusterId, leastIndex, false);
-    }
-  }
+  record FetchSnapshot(UUID clusterId, long leastIndex, boolean withHistory) {}
 
   /**
-   * Asks for a snapshot as a stream that can be resumed. Nodes of earlier versions refuse that.
+   * Asks for a snapshot as a stream that can be resumed.
    *
    * @param transfer a random id, the same in all requests of one transfer
    * @param offset the number of bytes that have arrived; 0 begins the transfer
@@ -202,13 +194,13 @@ public sealed interface PeerMessage {
   record TransferSnapshot(FetchSnapshot fetch, UUID transfer, long offset)
       implements FetchMessage {}
 
-  /** Asks for the value that a revision wrote to a key. Nodes of earlier versions refuse that. */
+  /** Asks for the value that a revision wrote to a key. */
   record FetchValue(UUID clusterId, long modRevision, Bytes key) implements FetchMessage {}
 
   /** Carries a fetched value. It is empty if the node has no sound copy; no value on disk is. */
   record FetchedValue(Bytes value) implements FetchMessage {}
 
-  /** Asks for the receiver's files of a bug report. Nodes of earlier versions refuse that. */
+  /** Asks for the receiver's files of a bug report. */
   record FetchDebugFiles(UUID clusterId, int recordingSeconds) implements FetchMessage {}
 
   /** Carries a node's files of a bug report. */

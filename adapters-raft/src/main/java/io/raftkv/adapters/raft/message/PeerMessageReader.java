@@ -16,6 +16,7 @@ import io.raftkv.application.port.NewerFormatException;
 import io.raftkv.application.port.log.LeaseRenewer;
 import io.raftkv.application.trace.RequestTrace;
 import io.raftkv.application.trace.TraceParent;
+import io.raftkv.domain.OldestRelease;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -94,13 +95,11 @@ final class PeerMessageReader {
       case PeerMessageWriter.ACK -> new PeerMessage.Ack();
       case PeerMessageWriter.SHARD_CALL -> new PeerMessage.ShardCall(rest());
       case PeerMessageWriter.SHARD_REPLY -> new PeerMessage.ShardReply(rest());
-      case PeerMessageWriter.FETCH_SNAPSHOT, PeerMessageWriter.FETCH_HISTORY ->
-          new PeerMessage.FetchSnapshot(
-              uuid(), in.getLong(), tag == PeerMessageWriter.FETCH_HISTORY);
+
       case PeerMessageWriter.TRANSFER_SNAPSHOT ->
           new PeerMessage.TransferSnapshot(
               new PeerMessage.FetchSnapshot(
-                  uuid(), in.getLong(), in.get() >= PeerMessageWriter.WITH_BLOCKS),
+                  uuid(), in.getLong(), in.get() == PeerMessageWriter.WITH_HISTORY),
               uuid(),
               in.getLong());
       case PeerMessageWriter.FETCH_VALUE ->
@@ -163,6 +162,21 @@ final class PeerMessageReader {
   private PeerStatus fields() throws MalformedBytesException {
     String nodeId = text();
     Release release = new Release(text(), in.getInt());
+    if (!OldestRelease.isAfter(release.format())) {
+      return fieldsOf(nodeId, release);
+    }
+    try {
+      PeerStatus report = fieldsOf(nodeId, release);
+      if (report.clusterId() == null) {
+        return report; // 1.3.0 names format 1 when it asks whether it was removed
+      }
+    } catch (BufferUnderflowException _) {
+      // The report of an older release lacks the last fields.
+    }
+    throw new OlderReleaseException(nodeId);
+  }
+
+  private PeerStatus fieldsOf(String nodeId, Release release) throws MalformedBytesException {
     UUID clusterId = in.get() != 0 ? uuid() : null;
     Incarnation incarnation = new Incarnation(uuid(), in.getLong());
     boolean joined = in.get() != 0;
@@ -178,19 +192,22 @@ final class PeerMessageReader {
     String unavailableReason = text();
     List<PeerStatus.Sample> samples = samples();
     long clockMillis = in.getLong();
-    // Older versions end before one of these fields.
-    long lastLogTerm = in.hasRemaining() ? in.getLong() : -1;
-    NodeCondition condition = in.hasRemaining() && in.get() != 0 ? condition() : null;
-    Map<String, String> others = in.hasRemaining() ? pairs() : Map.of();
-    condition = extended(condition, known -> known.with(LeaderPreference.ofCode(text())));
-    List<String> securitySettings = in.hasRemaining() ? texts() : List.of();
-    condition = extended(condition, known -> known.withLimitAndCommit(in.getLong(), text()));
-    long storeMillis = in.hasRemaining() ? in.getLong() : StoreClock.UNKNOWN;
-    condition = extended(condition, known -> known.withDelay(in.getLong()));
-    // Version 1.2.0 defends every time that it has.
-    boolean isConfirmed = in.hasRemaining() ? in.get() != 0 : storeMillis != StoreClock.UNKNOWN;
-    boolean isCorrecting = in.hasRemaining() && in.get() != 0;
-    if (in.hasRemaining() && in.get() != 0 && condition != null) {
+    long lastLogTerm = in.getLong();
+    NodeCondition condition = in.get() != 0 ? condition() : null;
+    Map<String, String> others = pairs();
+    if (condition != null) {
+      condition = condition.with(LeaderPreference.ofCode(text()));
+    }
+    List<String> securitySettings = texts();
+    if (condition != null) {
+      condition = condition.withLimitAndCommit(in.getLong(), text());
+    }
+    long storeMillis = in.getLong();
+    if (condition != null) {
+      condition = condition.withDelay(in.getLong());
+    }
+    StoreClock.Report storeTime = new StoreClock.Report(storeMillis, in.get() != 0, in.get() != 0);
+    if (in.get() != 0 && condition != null) {
       condition = condition.withSettings(pairs());
     }
     return new PeerStatus(
@@ -214,17 +231,7 @@ final class PeerMessageReader {
         lastLogTerm,
         condition,
         securitySettings,
-        new StoreClock.Report(storeMillis, isConfirmed, isCorrecting));
-  }
-
-  private interface Extension {
-    NodeCondition read(NodeCondition known) throws MalformedBytesException;
-  }
-
-  /** Reads further fields of a condition, if the report has them. */
-  private @Nullable NodeCondition extended(@Nullable NodeCondition known, Extension more)
-      throws MalformedBytesException {
-    return known != null && in.hasRemaining() ? more.read(known) : known;
+        storeTime);
   }
 
   /** Reads names and values by turns. */
@@ -241,6 +248,7 @@ final class PeerMessageReader {
     return values;
   }
 
+  /** Reads the first fields of a condition. The others lie between later fields of the report. */
   private NodeCondition condition() throws MalformedBytesException {
     return new NodeCondition(
         in.getLong(),
@@ -252,7 +260,12 @@ final class PeerMessageReader {
         in.getLong(),
         text(),
         alarms(),
-        texts());
+        texts(),
+        LeaderPreference.NEUTRAL,
+        0,
+        "",
+        -1,
+        null);
   }
 
   private List<DebugFile> debugFiles() throws MalformedBytesException {

@@ -40,14 +40,12 @@ final class PeerMessageWriter {
   static final int CHANGED = 15;
   static final int LEAVE = 16;
   static final int ACK = 17;
-  static final int FETCH_SNAPSHOT = 18;
   static final int FORWARD_TRACED = 19;
   static final int LEASE_REQUEST = 20;
   static final int LEASES_REMAIN = 21;
   static final int ACCESS_CHANGED = 22;
   static final int SHARD_CALL = 23;
   static final int SHARD_REPLY = 24;
-  static final int FETCH_HISTORY = 25;
   static final int FETCH_VALUE = 26;
   static final int FETCHED_VALUE = 27;
   static final int TRANSFER_SNAPSHOT = 28;
@@ -62,11 +60,8 @@ final class PeerMessageWriter {
   static final int CHANGE_UNAVAILABLE = 4;
   static final int CHANGE_UNKNOWN = 5;
 
-  /**
-   * Asks a transfer for a history that may have blocks. Earlier versions take any number but 0 as a
-   * request for their history. They send 1, and cannot read blocks.
-   */
-  static final int WITH_BLOCKS = 2;
+  /** Asks a transfer for the history, too. */
+  static final int WITH_HISTORY = 2;
 
   /** The size of a request's trace whose id is a UUID. */
   private static final int TRACE_BYTES = 64;
@@ -271,14 +266,9 @@ final class PeerMessageWriter {
         out.writeByte(TRANSFER_SNAPSHOT);
         uuid(fetch.clusterId());
         out.writeLong(fetch.leastIndex());
-        out.writeByte(fetch.withHistory() ? WITH_BLOCKS : 0);
+        out.writeByte(fetch.withHistory() ? WITH_HISTORY : 0);
         uuid(transfer);
         out.writeLong(offset);
-      }
-      case PeerMessage.FetchSnapshot(UUID clusterId, long leastIndex, boolean withHistory) -> {
-        out.writeByte(withHistory ? FETCH_HISTORY : FETCH_SNAPSHOT);
-        uuid(clusterId);
-        out.writeLong(leastIndex);
       }
     }
   }
@@ -358,7 +348,7 @@ final class PeerMessageWriter {
     if (condition != null) {
       text(condition.leaderPreference().code());
     }
-    texts(report.securitySettings()); // at the end, where older versions skip it
+    texts(report.securitySettings());
     if (condition != null) {
       out.writeLong(condition.limitBytes());
       text(condition.commit());

@@ -28,12 +28,9 @@ import org.jspecify.annotations.Nullable;
  * @param clockMillis the node's wall clock at the time of the report, in milliseconds since the
  *     epoch
  * @param lastLogTerm the term of the last entry in the node's log. It is -1 if the end of the log
- *     is not known: the node takes no part in Raft, its disk hangs, or its version does not report
- *     it
- * @param condition the condition of the node's store, disk and backups; null if it is not known, or
- *     if the node's version does not report it
- * @param securitySettings the names of the security settings in force; empty if the node's version
- *     does not report them
+ *     is not known: the node takes no part in Raft, or its disk hangs
+ * @param condition the condition of the node's store, disk and backups; null if it is not known
+ * @param securitySettings the names of the security settings in force
  * @param storeTime the store's time at the node
  */
 public record PeerStatus(

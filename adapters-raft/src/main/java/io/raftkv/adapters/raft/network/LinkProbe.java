@@ -1,6 +1,6 @@
 package io.raftkv.adapters.raft.network;
 
-import io.raftkv.adapters.raft.link.LegacyPeerException;
+import io.raftkv.adapters.raft.link.NoGreetingException;
 import io.raftkv.adapters.raft.link.PeerConnection;
 import io.raftkv.adapters.raft.link.PeerThreads;
 import io.raftkv.adapters.raft.options.PeerTls;
@@ -31,7 +31,7 @@ public final class LinkProbe {
     try {
       greet(address, new PeerSecurity(tls));
       return Link.SECURED;
-    } catch (LegacyPeerException refused) {
+    } catch (NoGreetingException refused) {
       if (refused.getCause() instanceof SocketTimeoutException silent) {
         throw silent;
       }
@@ -39,7 +39,7 @@ public final class LinkProbe {
     try {
       greet(address, null);
       return Link.PLAIN;
-    } catch (LegacyPeerException _) {
+    } catch (NoGreetingException _) {
       return Link.NONE;
     }
   }

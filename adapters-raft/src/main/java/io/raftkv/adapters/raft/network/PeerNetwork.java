@@ -171,6 +171,7 @@ public final class PeerNetwork implements AutoCloseable {
     if (group.isFirst()) {
       first = identity;
       timelines.use(identity);
+      groups.releases().use(identity);
     }
     return identity;
   }

@@ -10,7 +10,7 @@ import io.raftkv.adapters.raft.peer.PeerCalls;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import io.raftkv.application.api.admin.Leadership;
 import io.raftkv.application.clock.StoreClock;
-import io.raftkv.application.port.log.BatchCodec;
+import io.raftkv.domain.BatchFormat;
 import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
@@ -98,7 +98,7 @@ public final class RemovalCheck {
   private PeerStatus emptyReport() {
     return new PeerStatus(
         node.nodeId(),
-        new Release(node.version(), BatchCodec.OLDEST_FORMAT),
+        new Release(node.version(), BatchFormat.NEWEST),
         null,
         Incarnation.initial(UUID.randomUUID()),
         false,

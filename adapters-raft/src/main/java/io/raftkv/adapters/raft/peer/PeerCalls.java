@@ -1,6 +1,5 @@
 package io.raftkv.adapters.raft.peer;
 
-import io.raftkv.adapters.raft.link.PeerRefusedException;
 import io.raftkv.adapters.raft.message.PeerMessage;
 import io.raftkv.adapters.raft.options.PeerObserver;
 import io.raftkv.adapters.raft.rpc.PeerUnreachableException;
@@ -14,13 +13,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import org.apache.logging.log4j.LogManager;
-import org.apache.logging.log4j.Logger;
-import org.apache.ratis.thirdparty.io.grpc.StatusException;
 
 /** The calls of one group to the same group on other nodes, by address. Thread-safe. */
 public final class PeerCalls {
-  private static final Logger LOG = LogManager.getLogger(PeerCalls.class);
 
   /** The time in which a node must answer a simple request, such as one for its status. */
   public static final Duration SHORT_TIMEOUT = Duration.ofSeconds(1);
@@ -133,53 +128,20 @@ public final class PeerCalls {
   }
 
   /**
-   * Works as {@link #snapshot(String, PeerMessage.FetchSnapshot)}, but the stream continues after a
-   * broken connection, unless the peer has an earlier version.
+   * Opens the snapshot of the node at the address. The caller reads and closes the stream. Reading
+   * blocks, and continues after a broken connection. It fails if the peer refuses, or sends nothing
+   * for half a minute.
    *
    * @param peerLeads false ends the attempts to resume, so that a new leader can send its snapshot
    */
-  public InputStream resumableSnapshot(
+  public InputStream snapshot(
       String address, PeerMessage.FetchSnapshot request, BooleanSupplier peerLeads)
       throws IOException {
     UUID transfer = UUID.randomUUID();
     ResumingStream.Opener opener =
         offset ->
             stream(address, new PeerMessage.TransferSnapshot(request, transfer, offset), SILENCE);
-    try {
-      return awaitFirstByte(new ResumingStream(opener, peerLeads, RESUME_TIMEOUT, RESUME_PAUSE));
-    } catch (IOException e) {
-      if (!isRefusal(e)) {
-        throw e;
-      }
-      LOG.info("asking for a snapshot that cannot be resumed, since {}", e.getMessage());
-      return snapshot(address, request);
-    }
-  }
-
-  private static boolean isRefusal(IOException e) {
-    // Only nodes of the first release answer over gRPC.
-    return e instanceof PeerRefusedException || e.getCause() instanceof StatusException;
-  }
-
-  /**
-   * Opens the snapshot of the node at the address. The caller reads and closes the stream. Reading
-   * blocks. It fails if the peer fails or sends nothing for half a minute. If the peer refuses the
-   * history, as earlier versions do, the snapshot comes without it.
-   */
-  public InputStream snapshot(String address, PeerMessage.FetchSnapshot request)
-      throws IOException {
-    if (request.withHistory()) {
-      try {
-        return awaitFirstByte(snapshot(address, request, SILENCE));
-      } catch (IOException e) {
-        if (!isRefusal(e)) {
-          throw e;
-        }
-        LOG.info("asking for a snapshot without history, since {}", e.getMessage());
-      }
-    }
-    return snapshot(
-        address, new PeerMessage.FetchSnapshot(request.clusterId(), request.leastIndex()), SILENCE);
+    return awaitFirstByte(new ResumingStream(opener, peerLeads, RESUME_TIMEOUT, RESUME_PAUSE));
   }
 
   private static InputStream awaitFirstByte(InputStream in) throws IOException {
@@ -191,13 +153,7 @@ public final class PeerCalls {
     }
   }
 
-  InputStream snapshot(String address, PeerMessage.FetchSnapshot request, Duration silence)
-      throws IOException {
-    return stream(address, request, silence);
-  }
-
-  private InputStream stream(String address, PeerMessage request, Duration silence)
-      throws IOException {
+  InputStream stream(String address, PeerMessage request, Duration silence) throws IOException {
     try {
       return connections.to(address).snapshot(group, request.toBytes(), silence);
     } catch (IOException e) {

@@ -3,14 +3,11 @@ package io.raftkv.adapters.raft.peer;
 import io.raftkv.adapters.raft.link.PeerConnection;
 import io.raftkv.adapters.raft.link.PeerThreads;
 import io.raftkv.adapters.raft.options.PeerObserver;
-import io.raftkv.adapters.raft.peer.legacy.LegacyGrpcChannels;
-import io.raftkv.adapters.raft.rpc.FramedChannel;
 import io.raftkv.adapters.raft.rpc.PeerChannel;
 import io.raftkv.adapters.raft.rpc.PeerLoss;
 import io.raftkv.adapters.raft.rpc.PeerSecurity;
 import io.raftkv.adapters.raft.rpc.TimelineCheck;
 import io.raftkv.application.budget.SharedLimit;
-import io.raftkv.application.syntax.PeerSocket;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
@@ -30,7 +27,6 @@ public final class PeerChannels implements AutoCloseable {
   private final @Nullable PeerSecurity security;
   private final PeerThreads threads;
   private final TimelineCheck timelines;
-  private final LegacyGrpcChannels grpc;
   private final BiConsumer<String, PeerLoss> lost;
   private volatile Function<String, PeerObserver> observers = _ -> PeerObserver.NONE;
 
@@ -54,7 +50,6 @@ public final class PeerChannels implements AutoCloseable {
     this.lost = lost;
     this.security = security;
     this.threads = threads;
-    grpc = new LegacyGrpcChannels(security);
   }
 
   /** Returns the channel to the node at the address. */
@@ -82,16 +77,12 @@ public final class PeerChannels implements AutoCloseable {
     connection.introduce(timelines::introduction);
     connection.onLoss(() -> lost.accept(address, PeerLoss.ENDED));
     connection.onSilence(() -> lost.accept(address, PeerLoss.SILENT));
-    PeerChannel frames = new FramedChannel(connection);
-    boolean maySpeakGrpc =
-        PeerSocket.pathOf(address) == null && (security == null || !security.isByToken());
-    return new Opened(connection, maySpeakGrpc ? grpc.withFallback(frames, address) : frames);
+    return new Opened(connection, new PeerChannel(connection));
   }
 
   /** Ends the calls under way, and closes all connections. */
   @Override
   public void close() {
     channels.values().forEach(opened -> opened.connection().close());
-    grpc.close();
   }
 }

@@ -8,7 +8,6 @@ import io.raftkv.adapters.raft.link.ResponseSink;
 import io.raftkv.adapters.raft.message.MessageKinds;
 import io.raftkv.adapters.raft.message.PeerMessage;
 import io.raftkv.adapters.raft.options.PeerObserver;
-import io.raftkv.adapters.raft.peer.legacy.LegacyGrpcServer;
 import io.raftkv.adapters.raft.rpc.PeerGroups;
 import io.raftkv.adapters.raft.rpc.PeerHandler;
 import io.raftkv.adapters.raft.rpc.PeerSecurity;
@@ -24,7 +23,6 @@ import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
-import java.nio.channels.SocketChannel;
 import java.nio.channels.UnresolvedAddressException;
 import java.util.HashMap;
 import java.util.Map;
@@ -40,10 +38,7 @@ import org.jspecify.annotations.Nullable;
 public final class PeerEndpoint implements AutoCloseable {
   private static final Logger LOG = LogManager.getLogger(PeerEndpoint.class);
 
-  /**
-   * The largest number of connections. Nodes that speak gRPC open three to each other node, and a
-   * cluster has nine nodes at most.
-   */
+  /** The largest number of connections: one for each other node, and one for each snapshot. */
   public static final int CONNECTIONS_MAX = 64;
 
   private final ConnectionLimit limit = new ConnectionLimit(CONNECTIONS_MAX, 0, System::nanoTime);
@@ -52,8 +47,7 @@ public final class PeerEndpoint implements AutoCloseable {
   private final @Nullable PeerSecurity security;
   private final PeerThreads threads;
   private final RaftRpcHandler raft;
-  private final LegacyGrpcServer legacyPlain;
-  private final LegacyGrpcServer legacyOverTls;
+
   private volatile Function<String, PeerObserver> observers = _ -> PeerObserver.NONE;
   private final Map<String, PeerListener> ports = new HashMap<>(); // guarded by this
 
@@ -73,8 +67,6 @@ public final class PeerEndpoint implements AutoCloseable {
     this.security = security;
     this.threads = threads;
     raft = new RaftRpcHandler(groups);
-    legacyPlain = new LegacyGrpcServer(groups, null);
-    legacyOverTls = new LegacyGrpcServer(groups, security);
   }
 
   /** Sets what returns the observer for each node's name. */
@@ -107,8 +99,7 @@ public final class PeerEndpoint implements AutoCloseable {
             host.isEmpty() ? new InetSocketAddress(number) : new InetSocketAddress(host, number);
       }
       try {
-        port =
-            PeerListener.open(address, limit, security, threads, this::handle, this::serveLegacy);
+        port = PeerListener.open(address, limit, security, threads, this::handle);
         ports.put(host + ":" + number, port);
       } catch (IOException | RuntimeException e) {
         BindException taken =
@@ -124,11 +115,6 @@ public final class PeerEndpoint implements AutoCloseable {
       }
     }
     return port.number();
-  }
-
-  private void serveLegacy(SocketChannel connection, byte[] first, boolean tls, Runnable ended)
-      throws IOException {
-    (tls ? legacyOverTls : legacyPlain).serve(connection, first, ended);
   }
 
   private void handle(Frame request, ResponseSink sink) throws IOException {
@@ -157,12 +143,10 @@ public final class PeerEndpoint implements AutoCloseable {
       }
       if (request.kind() == MessageKinds.MESSAGE) {
         handle(handler, message, caller, sink);
-      } else if (request.kind() == MessageKinds.SNAPSHOT
-          && message instanceof PeerMessage.FetchSnapshot fetch) {
-        snapshot(() -> handler.snapshot(fetch), sink);
+
       } else if (request.kind() == MessageKinds.SNAPSHOT
           && message instanceof PeerMessage.TransferSnapshot transfer) {
-        snapshot(() -> handler.transfer(transfer), sink);
+        snapshot(handler, transfer, sink);
       } else {
         sink.refuse("this node does not know questions of the kind " + request.kind());
       }
@@ -187,12 +171,9 @@ public final class PeerEndpoint implements AutoCloseable {
                 });
   }
 
-  private interface SnapshotSource {
-    InputStream open() throws IOException;
-  }
-
-  private static void snapshot(SnapshotSource source, ResponseSink sink) {
-    try (InputStream in = source.open()) {
+  private static void snapshot(
+      PeerHandler handler, PeerMessage.TransferSnapshot request, ResponseSink sink) {
+    try (InputStream in = handler.transfer(request)) {
       sink.respond(in);
     } catch (IOException e) {
       LOG.debug("a snapshot was not sent to its end", e);
@@ -204,7 +185,5 @@ public final class PeerEndpoint implements AutoCloseable {
   @Override
   public synchronized void close() {
     ports.values().forEach(PeerListener::close);
-    legacyPlain.close();
-    legacyOverTls.close();
   }
 }

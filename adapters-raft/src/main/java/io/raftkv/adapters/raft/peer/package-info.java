@@ -1,7 +1,6 @@
 /**
  * This node's peer port, its channels to other nodes, and a group's calls over them. Calls use the
- * framed protocol of {@code link}; only nodes of version 0.1.0 get gRPC, from {@code peer.legacy}.
- * All groups share the port and the channels.
+ * framed protocol of {@code link}. All groups share the port and the channels.
  */
 @org.jspecify.annotations.NullMarked
 package io.raftkv.adapters.raft.peer;

@@ -4,12 +4,10 @@ import io.raftkv.adapters.raft.group.CurrentReplica;
 import io.raftkv.adapters.raft.group.GroupContext;
 import io.raftkv.adapters.raft.group.ServingState;
 import io.raftkv.adapters.raft.member.LocalIdentity;
-import io.raftkv.adapters.raft.member.Member;
 import io.raftkv.adapters.raft.message.PeerMessage;
 import io.raftkv.adapters.raft.peer.PeerCalls;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import io.raftkv.application.api.Refusal;
-import io.raftkv.application.port.log.BatchCodec;
 import io.raftkv.application.port.log.LeaderTerm;
 import io.raftkv.application.port.log.LeaseRenewer;
 import java.time.Duration;
@@ -25,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class LeaseRenewalForwarder implements LeaseRenewer, LeaderTerm {
-  private static final Response TOO_OLD = new Response.Refused(Refusal.UPGRADING);
 
   private final LocalIdentity identity;
   private final ServingState serving;
@@ -86,30 +83,15 @@ public final class LeaseRenewalForwarder implements LeaseRenewer, LeaderTerm {
     }
     return peers
         .call(leader, new PeerMessage.LeaseRequest(clusterId, request), leaderTimeout)
-        .handle(
-            (response, _) ->
-                response == null && isTooOld(leaderId) ? TOO_OLD : response(request, response));
-  }
-
-  /**
-   * Returns whether the node is known to run a version without leases, which cannot respond.
-   * Otherwise the request is worth a retry.
-   */
-  private boolean isTooOld(String nodeId) {
-    Member member = identity.member();
-    Member.Peer peer = member == null ? null : member.peers().get(nodeId);
-    return peer != null && peer.format() < BatchCodec.LEASES_FORMAT;
+        .handle((response, _) -> response(request, response));
   }
 
   /** Returns the leader's response. A renewal may be repeated, so no error matters here. */
   private static Response response(Request request, @Nullable PeerMessage response) {
+    int leases = request.renewed().size() + request.queried().size();
     return switch (response) {
-      case PeerMessage.LeasesRemain(List<Long> numbers) -> {
-        int leases = request.renewed().size() + request.queried().size();
-        yield numbers.size() > leases
-            ? new Response.Remaining(numbers.subList(0, leases), numbers.get(leases))
-            : new Response.Remaining(numbers);
-      }
+      case PeerMessage.LeasesRemain(List<Long> numbers) when numbers.size() > leases ->
+          new Response.Remaining(numbers.subList(0, leases), numbers.get(leases));
       case PeerMessage.AccessChanged _ -> new Response.AccessChanged();
       case PeerMessage.Refused(Refusal why) -> new Response.Refused(why);
       case null, default -> new Response.Refused(Refusal.NO_LEADER);

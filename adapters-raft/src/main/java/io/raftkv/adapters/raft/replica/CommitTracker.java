@@ -28,7 +28,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet;
 final class CommitTracker implements LeaderCheck {
   private static final Logger LOG = LogManager.getLogger(CommitTracker.class);
 
-  /** The field of Ratis's requests that holds the leader's terms. Older nodes ignore it. */
+  /** The field of Ratis's requests that holds the leader's terms. */
   private static final int TERMS_FIELD = 1_000;
 
   private final FlushMark mark;

@@ -244,7 +244,7 @@ final class FollowerAppender extends LogAppenderBase {
       if (heartbeat && lacksRoom() && openHeartbeat != NO_CALL && getHeartbeatWaitTimeMs() > 0) {
         return; // a heartbeat for each new entry would also fill the heap
       }
-      if (heartbeat || unsent == null) {
+      if (heartbeat) {
         var _ = send(heartbeat);
         return;
       }
@@ -296,8 +296,7 @@ final class FollowerAppender extends LogAppenderBase {
    * lock.
    */
   private boolean lacksRoom() {
-    SharedLimit.Share unsent = channel == null ? null : channel.unsent();
-    return unsent != null && unsent.isExceeded();
+    return channel != null && channel.unsent().isExceeded();
   }
 
   /** Returns the channel to the follower's present address. The caller holds the lock. */

@@ -90,6 +90,10 @@ final class RaftTransport implements ServerFactory, RaftServerRpc, FollowerAppen
     if (address == null) {
       throw new IOException("the address of " + member + " is not known");
     }
+    String tooOld = network.groups().releases().refusalOf(member.toString());
+    if (tooOld != null) {
+      throw new IOException(tooOld);
+    }
     return network.connections().to(redirects.getOrDefault(address, address));
   }
 

@@ -11,7 +11,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.apache.ratis.grpc.server.GroupsService;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -40,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * An entry is confirmed only when it is on disk. Votes and appends also pass a {@link SafetyCheck}.
  * Thread-safe.
  */
-final class GuardedReplica implements GroupsService.Replica {
+final class GuardedReplica {
   /** Polls the flush index again. Only repeated entries and a full backlog wait for this. */
   private static final Executor SOON = CompletableFuture.delayedExecutor(2, TimeUnit.MILLISECONDS);
 
@@ -125,14 +124,8 @@ final class GuardedReplica implements GroupsService.Replica {
     return order.hasQueuedThreads();
   }
 
-  @Override
-  public RaftPeerId getId() {
-    return server.getId();
-  }
-
   /** Handles a candidate that names no timeline. An unknown one may be of an earlier cluster. */
-  @Override
-  public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+  RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
     RaftPeerId candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
     if (division.getRaftConf().getPeer(candidate, RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
         == null) {
@@ -160,14 +153,14 @@ final class GuardedReplica implements GroupsService.Replica {
     return response;
   }
 
-  @Override
-  public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
+  /** Stands for election, since the leader asks for that. Blocks. */
+  StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
       throws IOException {
     return inOrder(() -> server.startLeaderElection(request));
   }
 
-  @Override
-  public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
+  /** Takes the leader's notice that this replica needs a snapshot. Blocks. */
+  InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
       throws IOException {
     return inOrder(() -> handleNotice(request));
   }
@@ -188,9 +181,8 @@ final class GuardedReplica implements GroupsService.Replica {
     }
   }
 
-  @Override
-  public CompletableFuture<AppendEntriesReplyProto> appendEntriesAsync(
-      AppendEntriesRequestProto request) {
+  /** Takes entries or a heartbeat. Does not wait for the disk. */
+  CompletableFuture<AppendEntriesReplyProto> appendEntriesAsync(AppendEntriesRequestProto request) {
     CompletableFuture<AppendEntriesReplyProto> reply = new CompletableFuture<>();
     Runnable end =
         () -> reply.completeExceptionally(new IllegalStateException("the group restarts"));

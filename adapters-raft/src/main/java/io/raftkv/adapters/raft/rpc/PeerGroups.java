@@ -9,7 +9,6 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.apache.ratis.grpc.server.GroupsService;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -20,17 +19,18 @@ import org.jspecify.annotations.Nullable;
  * own messages carry the group's name, which a group has from the start. Those of Raft carry the
  * cluster's id. Thread-safe.
  */
-public final class PeerGroups implements GroupsService.Groups {
+public final class PeerGroups {
   private final Map<String, PeerHandler> handlers = new ConcurrentHashMap<>();
   private final Map<RaftGroupId, GuardedReplica> replicas = new ConcurrentHashMap<>();
   private final Duplicates duplicates = new Duplicates(System::nanoTime);
+  private final ReleaseCheck releases = new ReleaseCheck();
   private final RaftMemory memory;
 
   public PeerGroups(RaftMemory memory) {
     this.memory = memory;
   }
 
-  /** Adds a group. Its name is empty if it is the only one, as in versions without names. */
+  /** Adds a group. The name of the first group is empty. */
   public void add(String name, PeerHandler handler) {
     if (handlers.putIfAbsent(name, handler) != null) {
       throw new IllegalArgumentException("this node already takes part in the group " + name);
@@ -40,6 +40,11 @@ public final class PeerGroups implements GroupsService.Groups {
   /** Returns the servers that run with a copy of a member's files, for all groups. */
   public Duplicates duplicates() {
     return duplicates;
+  }
+
+  /** Returns the check that keeps nodes of releases that are too old out of all groups. */
+  public ReleaseCheck releases() {
+    return releases;
   }
 
   /** Returns the memory for the cached entries of one group's log. */
@@ -107,11 +112,6 @@ public final class PeerGroups implements GroupsService.Groups {
     close(replica -> replica.server().equals(server));
   }
 
-  @Override
-  public GroupsService.@Nullable Replica replica(RaftGroupId cluster) {
-    return guarded(cluster);
-  }
-
   @Nullable GuardedReplica guarded(RaftGroupId cluster) {
     return replicas.get(cluster);
   }
@@ -125,8 +125,8 @@ public final class PeerGroups implements GroupsService.Groups {
     return handlers.get(name);
   }
 
-  @Override
-  public @Nullable String objectionToVote(RaftGroupId cluster, TermIndex end) {
+  /** Returns why a candidate whose log ends there gets no vote of this node; null if it may. */
+  @Nullable String objectionToVote(RaftGroupId cluster, TermIndex end) {
     GuardedReplica replica = replicas.get(cluster);
     return replica == null
         ? null

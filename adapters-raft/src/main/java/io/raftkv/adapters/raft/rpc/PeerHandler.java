@@ -19,20 +19,11 @@ public interface PeerHandler {
   }
 
   /**
-   * Opens the newest snapshot. The caller closes it. May block.
-   *
-   * @throws IOException if no snapshot is new enough, or it cannot be read
-   */
-  InputStream snapshot(PeerMessage.FetchSnapshot request) throws IOException;
-
-  /**
-   * Begins or continues a resumable transfer. The caller closes the stream. May block.
+   * Begins or continues the transfer of a snapshot. The caller closes the stream. May block.
    *
    * @throws IOException if no snapshot is new enough, or the transfer cannot continue
    */
-  default InputStream transfer(PeerMessage.TransferSnapshot request) throws IOException {
-    throw new IOException("this node resumes no transfers");
-  }
+  InputStream transfer(PeerMessage.TransferSnapshot request) throws IOException;
 
   /** Returns why a candidate whose log ends there gets no vote of this node; null if it may. */
   @Nullable String objectionToVote(LogPosition end);

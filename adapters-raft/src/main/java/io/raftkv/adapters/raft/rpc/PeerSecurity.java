@@ -16,13 +16,6 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
-import org.apache.ratis.grpc.GrpcTlsConfig;
-import org.apache.ratis.grpc.GrpcUtil;
-import org.apache.ratis.thirdparty.io.grpc.netty.GrpcSslContexts;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.ClientAuth;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.jspecify.annotations.Nullable;
 
 /** The TLS settings of the peers' port and of the calls to other nodes. */
@@ -40,8 +33,6 @@ public final class PeerSecurity implements ConnectionSecurity {
    */
   private static final Duration NO_TICKETS = Duration.ofDays(8);
 
-  private final KeyManager keys;
-  private final TrustManager trust;
   private final boolean byToken;
   private final boolean allowsPlain;
   private final @Nullable InetAddress source;
@@ -58,11 +49,10 @@ public final class PeerSecurity implements ConnectionSecurity {
     source = tls.source();
     allowsPlain = tls.allowsPlain();
     byToken = tls.byToken();
-    keys = tls.keys();
-    trust = tls.trust();
+
     try {
       context = SSLContext.getInstance(PROTOCOL);
-      context.init(new KeyManager[] {keys}, new TrustManager[] {trust}, null);
+      context.init(new KeyManager[] {tls.keys()}, new TrustManager[] {tls.trust()}, null);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("every JDK has TLS 1.3", e);
     }
@@ -126,38 +116,5 @@ public final class PeerSecurity implements ConnectionSecurity {
     parameters.setNeedClientAuth(true);
     engine.setSSLParameters(parameters);
     return engine;
-  }
-
-  /** Returns the settings for gRPC calls to nodes of earlier versions, in Ratis's form. */
-  public GrpcTlsConfig forRatis() {
-    return GrpcTlsConfig.newBuilder()
-        .setKeyManager(keys)
-        .setTrustManager(trust)
-        .setMutualTls(true)
-        .setSslProvider(SslProvider.JDK) // since keys and trust are of the JDK, too
-        .setProtocols(PROTOCOL)
-        .build();
-  }
-
-  /**
-   * Returns the settings for gRPC calls to nodes of earlier versions. They check that a certificate
-   * is of the called host.
-   */
-  public SslContext forCalls() {
-    return GrpcUtil.buildSslContextForClient(forRatis());
-  }
-
-  /** Returns the settings for gRPC calls of earlier versions, which need a certificate. */
-  public SslContext forPort() {
-    try {
-      return GrpcSslContexts.configure(SslContextBuilder.forServer(keys), SslProvider.JDK)
-          .trustManager(trust)
-          .clientAuth(ClientAuth.REQUIRE)
-          .protocols(PROTOCOL)
-          .sessionTimeout(NO_TICKETS.toSeconds())
-          .build();
-    } catch (SSLException e) {
-      throw new IllegalStateException("a JDK that has TLS takes its own keys", e);
-    }
   }
 }

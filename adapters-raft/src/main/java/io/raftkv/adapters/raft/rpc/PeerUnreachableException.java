@@ -7,9 +7,6 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
-import org.apache.ratis.thirdparty.io.grpc.Status;
-import org.apache.ratis.thirdparty.io.grpc.StatusException;
-import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 
 /** Thrown if a peer gives no response. */
 public final class PeerUnreachableException extends IOException {
@@ -38,17 +35,10 @@ public final class PeerUnreachableException extends IOException {
     return new PeerUnreachableException(address, reason(cause), mayHaveArrived(cause), cause);
   }
 
-  /** Returns the reason on one line. The descriptions of gRPC may hold stack traces. */
+  /** Returns the reason on one line. */
   private static String reason(Throwable error) {
     String text = error.getMessage();
-    if (error instanceof StatusException || error instanceof StatusRuntimeException) {
-      Status status = Status.fromThrowable(error);
-      if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
-        return "timed out";
-      }
-      Throwable cause = status.getCause();
-      text = cause instanceof IOException ? cause.getMessage() : status.getDescription();
-    }
+
     return text == null
         ? error.getClass().getSimpleName()
         : SystemErrors.inEnglish(text).lines().findFirst().orElse(error.getClass().getSimpleName());

@@ -112,6 +112,11 @@ public final class RaftRpcHandler {
   /** Returns the replica of the request's group; null after the request was refused. */
   private @Nullable GuardedReplica find(
       RaftRpcRequestProto header, Caller caller, ResponseSink sink) {
+    String tooOld = groups.releases().refusalOf(header.getRequestorId().toStringUtf8());
+    if (tooOld != null) {
+      sink.refuse(tooOld);
+      return null;
+    }
     RaftGroupId group = ProtoUtils.toRaftGroupId(header.getRaftGroupId());
     GuardedReplica replica = caller.isForeign() ? null : groups.guarded(group);
     if (replica == null) {

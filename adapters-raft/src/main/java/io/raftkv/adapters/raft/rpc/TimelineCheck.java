@@ -21,7 +21,7 @@ public final class TimelineCheck {
   /**
    * The sender of a request.
    *
-   * @param timeline null if the sender belongs to no cluster yet, or runs an earlier version
+   * @param timeline null if the sender belongs to no cluster yet
    * @param isForeign whether the sender has another history than this node
    * @param mayGetVote false while the sender has not heard that this node is an initial member
    */

@@ -163,8 +163,7 @@ public final class EtcdSwap {
     var request = new PeerMessage.FetchSnapshot(holder.snapshotKey(), 0, true);
     String failure = "it has moved on";
     // A broken transfer begins again, since another member may have the best seed by then.
-    try (InputStream in =
-        peers.resumableSnapshot(holder.member().address(), request, () -> false)) {
+    try (InputStream in = peers.snapshot(holder.member().address(), request, () -> false)) {
       own = own.with(Stage.UNDECIDED, null);
       if (folder.adopt(seed, in)) {
         own = own.with(Stage.UNDECIDED, seed);

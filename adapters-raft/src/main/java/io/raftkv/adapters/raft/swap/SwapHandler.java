@@ -28,24 +28,16 @@ record SwapHandler(Supplier<SwapStatus> own, Consumer<SwapStatus> callers, SwapF
   }
 
   @Override
-  public InputStream snapshot(PeerMessage.FetchSnapshot request) throws IOException {
-    return open(request, 0);
-  }
-
-  @Override
   public InputStream transfer(PeerMessage.TransferSnapshot request) throws IOException {
-    return open(request.fetch(), request.offset());
-  }
 
-  private InputStream open(PeerMessage.FetchSnapshot request, long offset) throws IOException {
     InputStream in = folder.openSnapshot();
     try {
       // Checked after the opening, since the member may replace its seed at any time.
       Seed seed = own.get().seed();
-      if (seed == null || !seed.id().equals(request.clusterId())) {
+      if (seed == null || !seed.id().equals(request.fetch().clusterId())) {
         throw new IOException("this node no longer has that state");
       }
-      in.skipNBytes(offset);
+      in.skipNBytes(request.offset());
       return in;
     } catch (IOException e) {
       in.close();

@@ -320,7 +320,7 @@ final class PeerConnectionTest {
         out.write(new byte[] {0, 0, 8, 7, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1}); // a GOAWAY
       }
       assertInstanceOf(
-          LegacyPeerException.class,
+          NoGreetingException.class,
           assertThrows(CompletionException.class, response::join).getCause());
     }
   }

@@ -162,8 +162,7 @@ final class PeerEndpointTest {
   @Test
   void snapshotComesAsBeforeIfAResumableTransferIsRefused() throws Exception {
     var request = new PeerMessage.FetchSnapshot(CLUSTER, HAS_HISTORY, true);
-    try (InputStream in =
-        nodes.calls(null).resumableSnapshot(nodes.address(), request, () -> true)) {
+    try (InputStream in = nodes.calls(null).snapshot(nodes.address(), request, () -> true)) {
       assertArrayEquals(new byte[] {1, 2, 3}, in.readNBytes(4));
     }
   }

@@ -51,15 +51,6 @@ public final class AuthStateCodec {
 
   private AuthStateCodec() {}
 
-  /** Returns whether version 0.1.0 cannot read the entry. */
-  public static boolean isNewerThanFirstRelease(AuthEntry entry) {
-    return switch (entry) {
-      case NamedRole _, AuthEnabled _ -> true;
-      case User user -> !user.roles().isEmpty() || user.scope().root() != null;
-      case AuthRevision _, ApiKey _, RevokedToken _ -> false;
-    };
-  }
-
   /** Returns the number of bytes that {@link #encode} will write. */
   public static int size(AuthEntry entry) {
     return 1

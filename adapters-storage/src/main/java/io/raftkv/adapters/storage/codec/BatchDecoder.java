@@ -53,7 +53,7 @@ public final class BatchDecoder {
     if (format > BatchFormat.NEWEST) {
       throw new NewerFormatException("the batch", format, BatchFormat.NEWEST);
     }
-    if (format < BatchFormat.FIRST) {
+    if (format == 0) {
       throw malformed("unknown format " + format);
     }
     long proposedAt = in.getLong();

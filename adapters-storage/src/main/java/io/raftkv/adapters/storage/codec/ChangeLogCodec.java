@@ -29,16 +29,13 @@ import java.util.function.Function;
 public final class ChangeLogCodec implements ChangeCodec {
   private static final byte FIRST_FORMAT = 1;
 
-  /** The format of batches with {@link PackedRecords}. */
+  /** The first format of batches with {@link PackedRecords}. */
   private static final byte PACKED_FORMAT = 2;
 
-  /** The format of positions and of packed batches in which some cursor has an offset. */
+  /** The format of positions in which some cursor has an offset. */
   private static final byte PIECES_FORMAT = 3;
 
-  /** The format of packed batches that have a lease with a negative id. */
-  private static final byte NEGATIVE_LEASES_FORMAT = 4;
-
-  /** The format of packed batches that have a label. */
+  /** The format of packed batches in 1.3.0. */
   private static final byte LABELS_FORMAT = 5;
 
   /** The format of packed batches that have a lease's holder, a tenancy or an update of a user. */
@@ -79,17 +76,9 @@ public final class ChangeLogCodec implements ChangeCodec {
   }
 
   /** Returns a buffer with the beginning of a packed batch, and with room for the rest. */
-  static ByteBuffer beginPacked(
-      ChangeBatch batch, boolean hasPieces, int recordFormat, int restBytes) {
-    boolean hasOffsets = hasPieces || batch.from().isWithinRecord() || batch.to().isWithinRecord();
+  static ByteBuffer beginPacked(ChangeBatch batch, int recordFormat, int restBytes) {
     ByteBuffer out = ByteBuffer.allocate(18 + size(batch.from()) + size(batch.to()) + restBytes);
-    byte format =
-        switch (recordFormat) {
-          case BatchFormat.THIRTEENTH -> HOLDERS_FORMAT;
-          case BatchFormat.TWELFTH -> LABELS_FORMAT;
-          case BatchFormat.ELEVENTH -> NEGATIVE_LEASES_FORMAT;
-          default -> hasOffsets ? PIECES_FORMAT : PACKED_FORMAT;
-        };
+    byte format = recordFormat == BatchFormat.THIRTEENTH ? HOLDERS_FORMAT : LABELS_FORMAT;
     put(batch.from(), out.put(format).putLong(batch.storeId()));
     put(batch.to(), out);
     return out.putLong(batch.completeMillis()).put((byte) ENDS.indexOf(batch.end()));
@@ -186,8 +175,8 @@ public final class ChangeLogCodec implements ChangeCodec {
   }
 
   /**
-   * Writes each hash as a part of a negative group, which earlier versions pass on unread. They
-   * move the cursor meanwhile, so a hash names its entry.
+   * Writes each hash as a part of a negative group. A hash names its entry, since the cursor of a
+   * stored position may have moved on without it.
    */
   private static List<ChangePosition.Part> partsAndHashes(ChangePosition position) {
     List<ChangePosition.Part> parts = new ArrayList<>(position.unresolved());

@@ -47,8 +47,8 @@ public final class HistoryPartCodec {
         out.put((byte) (entry.incoming() ? 1 : 0)).putLong(entry.revision());
       }
       case HistoryPart.Attachment(int offset, _) -> out.put(ATTACHMENT).putInt(offset);
-      case HistoryPart.Block(Mark to, long leastPrepared, _, boolean hasLabels) ->
-          put(to, out.put(hasLabels ? LABELED_BLOCK : BLOCK)).putLong(leastPrepared);
+      case HistoryPart.Block(Mark to, long leastPrepared, _) ->
+          put(to, out.put(LABELED_BLOCK)).putLong(leastPrepared);
       case HistoryPart.Page(IndexEntry first, _) -> {
         KeyCodec.encode(first.key(), out.put(PAGE));
         out.putLong(first.position()).put((byte) (first.existed() ? 1 : 0));
@@ -74,8 +74,8 @@ public final class HistoryPartCodec {
               new TransferJournal.Entry(
                   ShardCodec.transfer(in), RangeCodec.decode(in), in.get() != 0, in.getLong()));
       case ATTACHMENT -> new HistoryPart.Attachment(in.getInt(), value.get());
-      case BLOCK -> new HistoryPart.Block(mark(in), in.getLong(), value.get(), false);
-      case LABELED_BLOCK -> new HistoryPart.Block(mark(in), in.getLong(), value.get(), true);
+
+      case BLOCK, LABELED_BLOCK -> new HistoryPart.Block(mark(in), in.getLong(), value.get());
       case PAGE ->
           new HistoryPart.Page(
               new IndexEntry(KeyCodec.decode(in), in.getLong(), in.get() != 0), value.get());

@@ -1,6 +1,5 @@
 package io.raftkv.adapters.storage.codec;
 
-import io.raftkv.domain.BatchFormat;
 import io.raftkv.domain.key.Key;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -11,7 +10,7 @@ import java.nio.ByteBuffer;
  */
 public final class KeyCodec {
   /** The longest key of the first release, in bytes. */
-  public static final int SHORT_MAX = BatchFormat.SHORT_KEY_MAX;
+  public static final int SHORT_MAX = 0xFFFF;
 
   private KeyCodec() {}
 

@@ -79,17 +79,6 @@ public final class OutcomeCodec {
         };
   }
 
-  /** Returns whether no snapshot of version 0.1.0 can have the outcome. */
-  public static boolean isNewerThanFirstRelease(Outcome outcome) {
-    return !(outcome instanceof Outcome.Remembered remembered)
-        || switch (remembered) {
-          case Outcome.RangeDeleted _, Outcome.TooManyKeys _, Outcome.OrderedTxnApplied _ -> true;
-          case Outcome.Written _, Outcome.Deleted _, Outcome.BatchApplied _, Outcome.TxnApplied _ ->
-              false;
-          case Outcome.DeadlineSet _, Outcome.PreconditionFailed _, Outcome.KeyNotFound _ -> false;
-        };
-  }
-
   /** Writes the outcome at the buffer's position. */
   public static void encode(Outcome outcome, ByteBuffer out) {
     switch (outcome) {

@@ -44,7 +44,6 @@ final class PackedRecords {
     private ByteBuffer out = ByteBuffer.allocate(0);
     private int count;
     private int recordFormat; // the newest BatchFormat of a record
-    private boolean hasPieces;
 
     @Override
     public void add(ChangeRecord record) {
@@ -54,7 +53,6 @@ final class PackedRecords {
       }
       records.write(record, out);
       count++;
-      hasPieces |= record.isPiece();
       recordFormat = Math.max(recordFormat, record.format());
     }
 
@@ -65,7 +63,7 @@ final class PackedRecords {
 
     @Override
     public byte[] finish(ChangeBatch header) {
-      return ChangeLogCodec.beginPacked(header, hasPieces, recordFormat, Integer.BYTES + size())
+      return ChangeLogCodec.beginPacked(header, recordFormat, Integer.BYTES + size())
           .putInt(count)
           .put(out.array(), 0, size())
           .array();

@@ -9,16 +9,12 @@ import java.util.List;
  * The second block of a snapshot with value files or history, which says what it has of these. Any
  * other snapshot has no files and no history.
  *
- * @param wholeVersion the least version of the snapshot if it held its values, and had no history
+ * @param wholeVersion the version of the snapshot if it held its values, and had no history
  * @param historyFloor the revision before the oldest one in the history, or {@link #NO_HISTORY}
  * @param hasBlocks whether the history has blocks, instead of being an undo log
  */
 record Contents(
-    SnapshotVersion wholeVersion,
-    long historyFloor,
-    boolean hasBlocks,
-    boolean hasLabels,
-    List<FileExtent> files) {
+    SnapshotVersion wholeVersion, long historyFloor, boolean hasBlocks, List<FileExtent> files) {
   static final long NO_HISTORY = Long.MAX_VALUE;
 
   boolean hasHistory() {
@@ -49,10 +45,8 @@ record Contents(
     if (!hasHistory()) {
       return SnapshotVersion.FILES;
     }
-    if (hasLabels) {
-      return SnapshotVersion.LABELED_BLOCKS;
-    }
-    return hasBlocks ? SnapshotVersion.BLOCKS : SnapshotVersion.HISTORY;
+
+    return hasBlocks ? SnapshotVersion.LABELED_BLOCKS : SnapshotVersion.HISTORY;
   }
 
   /** Reads the block of a snapshot of this version. */
@@ -64,11 +58,10 @@ record Contents(
       List<FileExtent> files = new ArrayList<>();
       block.parse(() -> files.add(new FileExtent(in.getLong(), in.getInt())));
       if (whole != null && whole != SnapshotVersion.WITHOUT_AUTH && !whole.hasContents) {
-        boolean hasLabels = version == SnapshotVersion.LABELED_BLOCKS;
-        boolean hasBlocks = hasLabels || version == SnapshotVersion.BLOCKS;
-        Contents contents = new Contents(whole, floor, hasBlocks, hasLabels, files);
-        if (contents.version() == version) {
-          return contents;
+        boolean hasBlocks =
+            version == SnapshotVersion.BLOCKS || version == SnapshotVersion.LABELED_BLOCKS;
+        if (version == SnapshotVersion.FILES || floor != NO_HISTORY) {
+          return new Contents(whole, floor, hasBlocks, files);
         }
       }
     }

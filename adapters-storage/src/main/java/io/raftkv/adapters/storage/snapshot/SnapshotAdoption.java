@@ -88,11 +88,8 @@ public final class SnapshotAdoption {
         Contents whole = arriving.contents();
         Contents contents =
             new Contents(
-                whole.wholeVersion(),
-                whole.historyFloor(),
-                whole.hasBlocks(),
-                whole.hasLabels(),
-                files.sync());
+                whole.wholeVersion(), whole.historyFloor(), whole.hasBlocks(), files.sync());
+
         SnapshotReader reader =
             new SnapshotReader(blocks).with(snapshots.valuesIn(contents.files()));
         Adopted adopted = store(reader, contents.beginning(reader.header()), false);

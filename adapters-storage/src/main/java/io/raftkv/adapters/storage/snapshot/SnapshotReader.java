@@ -111,7 +111,7 @@ public final class SnapshotReader {
     contents =
         version.hasContents
             ? Contents.of(nextBlock(), version)
-            : new Contents(least, Contents.NO_HISTORY, false, false, List.of());
+            : new Contents(least, Contents.NO_HISTORY, false, List.of());
     header =
         new SnapshotHeader(
             new AppliedState(

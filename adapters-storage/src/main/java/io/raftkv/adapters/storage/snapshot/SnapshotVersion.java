@@ -1,19 +1,10 @@
 package io.raftkv.adapters.storage.snapshot;
 
-import io.raftkv.adapters.storage.codec.AuthStateCodec;
-import io.raftkv.adapters.storage.codec.KeyCodec;
-import io.raftkv.adapters.storage.codec.OutcomeCodec;
-import io.raftkv.domain.BatchFormat;
-import io.raftkv.domain.access.AuthEnabled;
 import io.raftkv.domain.access.AuthEntry;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.dedup.ClientSession;
 import io.raftkv.domain.hash.AppliedState;
-import io.raftkv.domain.shard.Mutation;
-import io.raftkv.domain.shard.ShardEntry;
-import io.raftkv.domain.shard.TxnIntent;
 import io.raftkv.domain.snapshot.StateSource;
-import io.raftkv.domain.standby.StandbyState;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -73,7 +64,7 @@ enum SnapshotVersion {
     return storeBytes > Long.BYTES;
   }
 
-  /** Returns the version for a state that has this least version and this view. */
+  /** Returns the version for passing on a snapshot of this version that has this view. */
   SnapshotVersion with(AppliedState view) {
     if (hasRestoredFlag()) {
       return this;
@@ -84,49 +75,16 @@ enum SnapshotVersion {
     return view.storeId() == Command.NO_STORE_ID ? WITHOUT_STORE : WITH_STORE;
   }
 
-  /** Returns the least version that has everything in the state, apart from its view. */
-  static SnapshotVersion leastFor(StateSource image) {
-    if (hasFingerprints(image)
-        || hasHolders(image)
-        || image.authEntries().stream().anyMatch(AuthEntry::hasTenancy)) {
-      return FINGERPRINTS;
-    }
-    if (hasNegativeLeases(image)) {
-      return NEGATIVE_LEASES;
-    }
-    if (hasCheckpoints(image) || image.authEntries().contains(AuthEnabled.WITHOUT_SECRET)) {
-      return CHECKPOINTS;
-    }
-    StandbyState standby = image.standby();
-    if (standby != null) {
-      return standby.isWithinRecord() ? PIECES : STANDBY;
-    }
-    if (image.shards().contains(new ShardEntry.RequiresFences())) {
-      return FENCES;
-    }
-    if (hasOwners(image)
-        || image.authEntries().stream().anyMatch(AuthEntry::hasExtendedName)
-        || image.shards().contains(new ShardEntry.KeepsExpired())) {
-      return OWNERS;
-    }
-    if (!image.shards().isEmpty()) {
-      return SHARDS;
-    }
-    if (image.authEntries().stream().anyMatch(AuthStateCodec::isNewerThanFirstRelease)) {
-      return ROLES;
-    }
-    return needsLeases(image) ? LEASES : WITHOUT_STORE;
+  /** Returns the version of the oldest supported release, unless the state needs a newer one. */
+  static SnapshotVersion toWrite(StateSource image) {
+    return hasFingerprints(image)
+            || hasHolders(image)
+            || image.authEntries().stream().anyMatch(AuthEntry::hasTenancy)
+        ? FINGERPRINTS
+        : NEGATIVE_LEASES;
   }
 
-  /** Returns the oldest type of block that holds the leases of the state. */
-  static byte leaseBlockFor(StateSource image) {
-    if (hasCheckpoints(image)) {
-      return SnapshotFormat.CHECKPOINTED_LEASES;
-    }
-    return hasOwners(image) ? SnapshotFormat.OWNED_LEASES : SnapshotFormat.LEASES;
-  }
-
-  /** Returns the oldest type of block that holds the clients of the state. */
+  /** Returns the type of block for the clients of the state. */
   static byte clientBlockFor(StateSource image) {
     return hasFingerprints(image) ? SnapshotFormat.FINGERPRINTED_CLIENTS : SnapshotFormat.CLIENTS;
   }
@@ -135,41 +93,8 @@ enum SnapshotVersion {
     return image.clients().stream().anyMatch(ClientSession::hasFingerprints);
   }
 
-  /** Also looks at waiting writes, of a standby or a transaction, which may outlast their lease. */
-  private static boolean hasNegativeLeases(StateSource image) {
-    StandbyState standby = image.standby();
-    return image.leases().stream().anyMatch(lease -> lease.id() < 0)
-        || (standby != null
-            && standby.pieces().stream().anyMatch(piece -> piece.format() >= BatchFormat.ELEVENTH))
-        || image.shards().stream()
-            .flatMap(
-                entry ->
-                    entry instanceof TxnIntent intent
-                        ? intent.secondaryWrites().stream()
-                        : Stream.empty())
-            .anyMatch(writes -> Mutation.formatOf(writes.mutations()) >= BatchFormat.ELEVENTH);
-  }
-
-  private static boolean hasCheckpoints(StateSource image) {
-    return image.leases().stream().anyMatch(lease -> lease.checkpoint() > 0);
-  }
-
   private static boolean hasHolders(StateSource image) {
     return image.leases().stream()
         .anyMatch(lease -> lease.owner() != null && lease.owner().holder() != null);
-  }
-
-  private static boolean hasOwners(StateSource image) {
-    return image.leases().stream().anyMatch(lease -> lease.owner() != null);
-  }
-
-  /** Returns whether the state has something of the version that brought leases. */
-  private static boolean needsLeases(StateSource image) {
-    return !image.leases().isEmpty()
-        || image.compacted() != Command.Compact.NEVER
-        || image.longestKeyBytes() > KeyCodec.SHORT_MAX
-        || image.clients().stream()
-            .flatMap(client -> client.requests().stream())
-            .anyMatch(request -> OutcomeCodec.isNewerThanFirstRelease(request.outcome()));
   }
 }

@@ -89,7 +89,7 @@ public final class SnapshotWriter {
       OutputStream out)
       throws IOException {
     long floor = changes.isEmpty() ? Contents.NO_HISTORY : changes.getLast().revision() - 1;
-    Contents contents = new Contents(SnapshotVersion.leastFor(image), floor, false, false, files);
+    Contents contents = new Contents(SnapshotVersion.toWrite(image), floor, false, files);
     return write(image, header, contents, writer -> writer.addAll(changes), out);
   }
 
@@ -101,9 +101,7 @@ public final class SnapshotWriter {
     if (history.isEmpty()) {
       return write(image, header, files, List.of(), out);
     }
-    Contents contents =
-        new Contents(
-            SnapshotVersion.leastFor(image), history.floor(), true, history.hasLabels(), files);
+    Contents contents = new Contents(SnapshotVersion.toWrite(image), history.floor(), true, files);
     return write(
         image,
         header,
@@ -166,9 +164,8 @@ public final class SnapshotWriter {
       }
     }
     beginBlock();
-    byte leases = SnapshotVersion.leaseBlockFor(image);
-    image.leases().forEach(lease -> add(lease, leases));
-    endBlock(leases);
+    image.leases().forEach(this::add);
+    endBlock(SnapshotFormat.CHECKPOINTED_LEASES);
     beginBlock();
     image.scan(
         entry -> {
@@ -225,19 +222,14 @@ public final class SnapshotWriter {
     endFullBlock(SnapshotFormat.SHARDS);
   }
 
-  /** Adds a lease to a block of this type, with the parts that the type has room for. */
-  private void add(Lease lease, byte type) {
-    int checkpointBytes = type == SnapshotFormat.CHECKPOINTED_LEASES ? 2 * Long.BYTES : 0;
+  private void add(Lease lease) {
     makeRoom(
-        type, SnapshotFormat.LEASE_BYTES + LeaseOwnerCodec.size(lease.owner()) + checkpointBytes);
+        SnapshotFormat.CHECKPOINTED_LEASES,
+        SnapshotFormat.LEASE_BYTES + LeaseOwnerCodec.size(lease.owner()) + 2 * Long.BYTES);
     block.putLong(lease.id()).putLong(lease.timeToLiveMillis()).putLong(lease.grantIndex());
-    if (type != SnapshotFormat.LEASES) {
-      LeaseOwnerCodec.encode(lease.owner(), block);
-    }
-    if (checkpointBytes > 0) {
-      block.putLong(lease.checkpoint()).putLong(lease.remainingMillis());
-    }
-    endFullBlock(type);
+    LeaseOwnerCodec.encode(lease.owner(), block);
+    block.putLong(lease.checkpoint()).putLong(lease.remainingMillis());
+    endFullBlock(SnapshotFormat.CHECKPOINTED_LEASES);
   }
 
   private void add(EntryCodec.Entry entry, byte type) {

@@ -56,12 +56,7 @@ final class WholeSnapshot extends InputStream {
     passesHistory = withHistory && contents.hasHistory();
     long floor = passesHistory ? contents.historyFloor() : Contents.NO_HISTORY;
     ByteBuffer beginning =
-        new Contents(
-                contents.wholeVersion(),
-                floor,
-                contents.hasBlocks(),
-                contents.hasLabels(),
-                List.of())
+        new Contents(contents.wholeVersion(), floor, contents.hasBlocks(), List.of())
             .beginning(reader.header());
     whole = new BlockTransformer(beginning, this::nextBlock);
   }

@@ -84,7 +84,7 @@ public interface Cluster {
 
   /**
    * Returns the names of the security settings in force, for this node and each member that has
-   * reported since this node's start. Members of earlier versions report none.
+   * reported since this node's start.
    */
   default Map<String, List<String>> securitySettings() {
     return Map.of();
@@ -174,8 +174,7 @@ public interface Cluster {
    * @param lag how many committed entries the member has not applied
    * @param unavailableReason a stable code for the reason why the member does not serve; null while
    *     it serves
-   * @param condition the condition of the member; null if the member does not answer, or runs a
-   *     version that does not report it
+   * @param condition the condition of the member; null if the member does not answer
    * @param addresses where clients reach further APIs of the member, {@code host:port} each by the
    *     name of the API
    */
@@ -197,6 +196,9 @@ public interface Cluster {
 
     /** The reason code of an unreachable member at whose address another cluster answers. */
     public static final String OTHER_CLUSTER = "other_cluster";
+
+    /** The reason code of a member whose release is too old for the others. */
+    public static final String OUTDATED = "outdated";
 
     /** The entries of its own log that a member which keeps up may not have applied. */
     private static final long UNAPPLIED_MAX = 100;

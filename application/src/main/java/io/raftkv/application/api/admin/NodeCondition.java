@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
  *     credentials.
  * @param limitBytes the size at which the node refuses writes; below the quota if the heap fills
  *     first
- * @param commit the commit from which the node was built; empty for an older version
+ * @param commit the commit from which the node was built
  * @param delayMillis how long the node's disk or pauses have lately delayed a write; -1 if there
- *     were no recent writes, and for an older version
+ *     were no recent writes
  * @param settings the settings that the members must agree on, as far as the node has them set, by
- *     name. A secret is replaced by its fingerprint. Null for an older version
+ *     name. A secret is replaced by its fingerprint. Null in the reports of shards
  */
 public record NodeCondition(
     long term,

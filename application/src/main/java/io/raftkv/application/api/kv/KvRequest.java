@@ -252,7 +252,7 @@ public sealed interface KvRequest<R> {
       this(ranges, before, sinceMillis, keysMin, limit, consistency, null);
     }
 
-    /** Asks only for some changes. A node of an earlier version lists the others, too. */
+    /** Asks only for some changes. */
     public ListChanges withOnly(@Nullable ChangeSelection other) {
       return new ListChanges(ranges, before, sinceMillis, keysMin, limit, consistency, other);
     }

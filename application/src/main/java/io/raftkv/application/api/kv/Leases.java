@@ -82,7 +82,7 @@ public interface Leases {
    * @param timeToLive the time for which a renewal extends the lease
    * @param remaining the time that is left, at least, counted from when the client sent its request
    * @param revision a revision of the first group that includes all writes acknowledged before the
-   *     request; {@link #UNKNOWN_REVISION} after a grant, and from a leader of an earlier version
+   *     request; {@link #UNKNOWN_REVISION} after a grant
    */
   record Held(long id, Duration timeToLive, Duration remaining, long revision) {
     /** Creates a lease without a revision. */

@@ -62,7 +62,7 @@ public record OrderedTransaction(
   }
 
   public OrderedTransaction {
-    listMax = Math.max(LIST_MAX, listMax); // older nodes send none
+    listMax = Math.max(LIST_MAX, listMax);
     conditions = List.copyOf(conditions);
     then = List.copyOf(then);
     otherwise = List.copyOf(otherwise);

@@ -27,10 +27,7 @@ public record PageQuery(
     boolean counts,
     long atMillis,
     boolean retained) {
-  /**
-   * The revision of every read at a time. An older node does not see the time. It refuses this
-   * revision as a future one, and so cannot respond with the wrong state.
-   */
+  /** The revision of every read at a time. No store reaches it. */
   static final long BY_TIME = Long.MAX_VALUE;
 
   /** The most keys of a scan that is short enough for any thread. */

@@ -48,8 +48,7 @@ public sealed interface SizesReply extends KvReply
   enum Gap {
     /** A group has more changes than were requested. */
     LIMIT,
-    /** The node of a shard has an earlier release. */
-    OLDER_NODE,
+
     /** A shard did not respond, or a block could not be read. */
     UNREADABLE
   }

@@ -13,23 +13,11 @@ import java.util.List;
  * deterministic. Thread-safe.
  */
 public interface BatchCodec {
-  /** The format that every version can read. */
-  int OLDEST_FORMAT = 1;
-
-  /** The first format with leases. A version that cannot read it knows nothing about leases. */
-  int LEASES_FORMAT = 2;
-
-  /** The first format with fences. */
-  int FENCES_FORMAT = BatchFormat.SIXTH;
 
   /** Returns the newest format that this version can read. */
   int newestFormat();
 
-  /**
-   * Returns the format of an encoded batch. Each batch is written in the oldest format that can
-   * express it. So nodes of earlier versions can follow until somebody uses a feature that they do
-   * not know.
-   */
+  /** Returns the {@link BatchFormat} of an encoded batch. */
   int formatOf(ByteBuffer encoded);
 
   /** Encodes the batch into a new buffer, from its position to its limit. */

@@ -37,15 +37,8 @@ record MachineState(StateMachine machine, GrowthObserver growth) implements Repl
 
   @Override
   public int formatInUse() {
-    if (machine.authState().hasHadTenancy()) {
-      return BatchFormat.THIRTEENTH; // each lease of the tenant names it
-    }
-    if (machine.leases().hasHadCheckpoint()) {
-      return BatchFormat.TENTH; // a renewal may have to clear one
-    }
-    return machine.ownership().requiresFences()
-        ? BatchCodec.FENCES_FORMAT
-        : BatchCodec.OLDEST_FORMAT;
+    // Each lease of a tenant names its tenancy.
+    return BatchFormat.thirteenthIf(machine.authState().hasHadTenancy());
   }
 
   @Override

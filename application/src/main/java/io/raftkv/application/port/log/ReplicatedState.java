@@ -1,6 +1,7 @@
 package io.raftkv.application.port.log;
 
 import io.raftkv.application.port.GrowthObserver;
+import io.raftkv.domain.OldestRelease;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Outcome;
@@ -39,7 +40,7 @@ public interface ReplicatedState {
    * already, so holding back another one would protect no member. Any thread may call this.
    */
   default int formatInUse() {
-    return BatchCodec.OLDEST_FORMAT;
+    return OldestRelease.FORMAT;
   }
 
   /**

@@ -91,9 +91,7 @@ final class ConsistentCut implements AutoCloseable {
             cursors.put(group, ChangeCursor.afterEntry(image.revision(), image.index()));
           }
         });
-    return doubt == null && images.stream().allMatch(image -> image.index() > 0)
-        ? ChangePosition.of(cursors)
-        : null;
+    return doubt == null ? ChangePosition.of(cursors) : null;
   }
 
   /** Finds the shards that serve keys, and returns the {@link #doubt}. */

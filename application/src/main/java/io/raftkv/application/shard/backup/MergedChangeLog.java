@@ -41,7 +41,7 @@ public final class MergedChangeLog implements ChangeLog {
   /** A batch has the size of this many of the entries that every group takes. */
   private static final int ENTRIES_IN_BATCH = 4;
 
-  /** The same for the largest record without pieces. Earlier versions can read no larger one. */
+  /** The same for the largest record without pieces. */
   private static final long ENTRIES_IN_RECORD = 48;
 
   private static final Duration OTHER_NODE_TIMEOUT = Duration.ofSeconds(2);

@@ -3,8 +3,6 @@ package io.raftkv.application.shard.routing;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.kv.KvRequest;
-import io.raftkv.application.api.kv.ReadConsistency;
-import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.application.shard.rpc.RequestContext;
 import io.raftkv.application.shard.rpc.ShardRequest;
 import io.raftkv.application.shard.rpc.ShardResponse;
@@ -35,18 +33,7 @@ record RemoteShard(LocalReplicas groups, Shard shard) implements ShardHandle {
   @Override
   public <R> CompletableFuture<ReadResult<R>> read(
       RequestContext context, KvRequest.Read<R> request) {
-    if (request instanceof KvRequest.History history) {
-      // An older node cannot decode this request, and would count as silent until the deadline. A
-      // read at a time finds such a node at once.
-      KvRequest.Get probe = new KvRequest.Get(history.key(), 0, ReadConsistency.STALE, 1);
-      return send(context, probe)
-          .thenCompose(
-              result ->
-                  result.reply() instanceof ReadFailure.Refused refused
-                      ? CompletableFuture.completedFuture(
-                          new ReadResult<>(request.failed(refused), 0))
-                      : send(context, request));
-    }
+
     return request instanceof KvRequest.Scan scan
         ? new RemoteScan(scan, groups.remotePageBytes(), piece -> send(context, piece))
             .run()
@@ -62,13 +49,6 @@ record RemoteShard(LocalReplicas groups, Shard shard) implements ShardHandle {
         .thenApply(
             response ->
                 switch (response) {
-                  case ShardResponse.Found(ReadFailure.NotYet _, _),
-                      ShardResponse.Listed(ReadFailure.NotYet _, _)
-                      when request.atMillis() != 0 ->
-                      // Only a node that does not see the time looks at the revision.
-                      new ReadResult<>(request.refused(Refusal.UPGRADING), 0);
-                  case ShardResponse.Listed _ when !(request instanceof KvRequest.Scan) ->
-                      new ReadResult<>(request.refused(Refusal.UPGRADING), 0);
                   case ShardResponse.OfRead read ->
                       new ReadResult<>(response.replyTo(request), read.authRevision());
                   default -> new ReadResult<>(request.refused(refusalOfUnanswered(response)), 0);

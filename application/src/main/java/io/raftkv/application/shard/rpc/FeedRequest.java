@@ -14,8 +14,7 @@ public sealed interface FeedRequest extends ShardRequest.Body {
    *
    * @param watch a random id
    * @param needsAll whether the group must have had all keys of the range before the start revision
-   * @param takesParts whether the node knows parts of revisions, skipped changes, and the signal
-   *     for damage. Older nodes do not
+   * @param takesParts always true; 1.3.0 reads this component
    */
   record Open(long watch, WatchQuery query, boolean needsAll, boolean takesParts)
       implements FeedRequest {}
@@ -29,8 +28,7 @@ public sealed interface FeedRequest extends ShardRequest.Body {
   record Poll(long watch, int bytes) implements FeedRequest {
     /**
      * The size with which a node asks while it has no memory for large events. If more is waiting,
-     * the response is a {@link FeedResponse.FeedEvent.Backlog}. Older nodes never ask with this
-     * size, and answer it like any other.
+     * the response is a {@link FeedResponse.FeedEvent.Backlog}.
      */
     public static final int SMALL_BYTES = 8 << 10;
   }

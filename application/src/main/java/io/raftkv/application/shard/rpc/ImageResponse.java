@@ -9,7 +9,7 @@ public sealed interface ImageResponse extends ShardResponse {
   /**
    * Describes an image that the node keeps.
    *
-   * @param index the last entry in the image; 0 from a node of 0.2.0
+   * @param index the last entry in the image
    */
   record Pinned(KeyRanges ownedRanges, long revision, int longestKeyBytes, long index)
       implements ImageResponse {}

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param authContext what the caller's writes carry; null if the server requires no credentials
  * @param authRevision the revision of the auth state by which the caller was authorized
  * @param before the transfer before which the group is to read keys that it has released; null if
- *     the group is to serve the keys now. An older node does not see it, and refuses such keys
- * @param knowsBlocks false if the sender is too old to decode a reply about damaged history
+ *     the group is to serve the keys now
+ * @param knowsBlocks always true; 1.3.0 reads this component
  * @param label what the history is to say about the caller's writes; null if nothing
  */
 public record RequestContext(

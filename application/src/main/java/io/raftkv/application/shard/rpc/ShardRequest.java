@@ -65,7 +65,8 @@ public record ShardRequest(long shard, Body body) {
     }
 
     /**
-     * Wraps a read. To an older node, a kind of read that it lacks looks like a scan of no keys.
+     * Wraps a read. On the wire, three kinds have components of their own, beside a scan of no
+     * keys.
      */
     public static Execute reading(RequestContext context, KvRequest.Read<?> read) {
       return switch (read) {

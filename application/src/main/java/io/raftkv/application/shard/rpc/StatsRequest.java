@@ -5,8 +5,7 @@ public sealed interface StatsRequest extends ShardRequest.Body {
   /**
    * Asks a node about itself and all its groups.
    *
-   * @param wantsLoad asks for a {@link StatsResponse.NodeLoad} instead. An older node ignores this
-   *     component, whereas it would log an unknown request as an error
+   * @param wantsLoad asks for a {@link StatsResponse.NodeLoad} instead
    */
   record Describe(boolean wantsLoad) implements StatsRequest {
     public Describe() {

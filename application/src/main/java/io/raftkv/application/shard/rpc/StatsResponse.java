@@ -15,7 +15,7 @@ public sealed interface StatsResponse extends ShardResponse {
    * @param quotaBytes the memory that all its groups together may use
    * @param replicasMax the number of replicas that its heap allows
    * @param notWorking those of the groups whose replica on this node has failed, or has yet to join
-   *     or to catch up; versions before 1.2.0 name none
+   *     or to catch up
    */
   record Report(
       String zone,

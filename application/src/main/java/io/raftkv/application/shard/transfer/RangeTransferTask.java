@@ -1,6 +1,5 @@
 package io.raftkv.application.shard.transfer;
 
-import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.group.Group;
@@ -113,21 +112,15 @@ final class RangeTransferTask {
             to, number -> new ShardCommand.Acquire(number, shard.transfer(), range, copied));
   }
 
-  /**
-   * Applies a command in both groups before the keys move. While a node is too old for the command,
-   * the transfer goes on without. The first group is asked first, since it knows the versions of
-   * all nodes.
-   */
+  /** Applies a command in both groups before the keys move. */
   private void prepare(ShardCommand command, Predicate<ShardOwnership> isTaken) throws Stopped {
-    for (ShardHandle handle : List.of(LocalShard.first(source.groups()), source, to)) {
+    for (ShardHandle handle : List.of(source, to)) {
       if (handle instanceof LocalShard here
           && isTaken.test(here.group().stateMachine().ownership())) {
         continue;
       }
       WriteReply reply = handle.submit(new Command.ShardOp(command)).join();
-      if (reply.equals(new WriteReply.Refused(Refusal.UPGRADING))) {
-        return;
-      }
+
       if (!(reply instanceof WriteReply.Applied)) {
         throw new Stopped("shard " + handle.id() + " takes no writes");
       }

@@ -1,6 +1,5 @@
 package io.raftkv.application.shard.transfer;
 
-import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.log.RecentBarrier;
 import io.raftkv.application.shard.routing.AuthStatePropagator;
@@ -130,9 +129,7 @@ public final class RangeTransferWorker {
 
   private void runTransfers(Shard shard, LocalShard source) throws InterruptedException {
     try {
-      if (serves(source, shard) && groups.map().followsAnother(shard) && !mayOvertake()) {
-        pausedNanos.put(shard.id(), groups.nanoTime());
-      } else if (shard.epoch() > 0 || hasFormed(shard)) {
+      if (shard.epoch() > 0 || hasFormed(shard)) {
         if (serves(source, shard)) {
           queue.take(shard);
         }
@@ -147,17 +144,6 @@ public final class RangeTransferWorker {
     } finally {
       queue.end(shard);
     }
-  }
-
-  /**
-   * Returns whether all nodes know the command by which an overtaken transfer goes on. Until then,
-   * two transfers of one group at different nodes would stop each other again and again. The
-   * command that is tried here has the same format, and every transfer takes it anyway.
-   */
-  private boolean mayOvertake() {
-    Command.Internal probe = new Command.ShardOp(new ShardCommand.KeepExpired());
-    return groups.cluster().ownership().keepsExpired()
-        || LocalShard.first(groups).submit(probe).join() instanceof WriteReply.Applied;
   }
 
   /** Returns whether the shard map still has the transfer that this entry describes. */

@@ -1,8 +1,6 @@
 package io.raftkv.application.shard.watch;
 
-import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.watch.WatchSignal;
-import io.raftkv.application.budget.ResponseValues;
 import io.raftkv.application.budget.RevisionParts;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.shard.routing.LocalReplicas;
@@ -46,18 +44,6 @@ public final class RangeFeedServer {
 
   private static final ShardResponse ABSENT = new ShardResponse.NoReplica();
   private static final ShardResponse NOTHING = new FeedResponse.Events(List.of());
-
-  /** Stands for a change that is not shown. Older nodes count fragments to know positions. */
-  private static final FeedEvent HIDDEN =
-      new FeedEvent.Fragment(
-          new KeyChange(
-              KeyChange.Kind.DELETE,
-              Key.of("-"),
-              VersionedValue.copy(null, 0, 0, 1, 0, 0),
-              false,
-              null),
-          false,
-          0);
 
   private final LocalReplicas groups;
   private final ScheduledExecutorService watching;
@@ -153,16 +139,14 @@ public final class RangeFeedServer {
     private final LocalRangeFeed feed;
     private final Deque<FeedEvent> events = new ArrayDeque<>();
     private @Nullable CompletableFuture<ShardResponse> listener;
-    private final boolean takesParts;
     private int position; // in the revision, after the last fragment
-    private long storedBytes; // of the revision so far, for a node that takes no parts
+
     private long waitingBytes;
-    private boolean hasEnded;
     private int roomBytes;
     private int checks; // since the last poll
 
     Hosted(LocalShard replica, FeedRequest.Open open) {
-      takesParts = open.takesParts();
+
       feed =
           new LocalRangeFeed(
               replica, watching, open.query(), open.needsAll(), WatchPermit.FULL, this);
@@ -235,15 +219,11 @@ public final class RangeFeedServer {
 
     @Override
     public void take(FeedEvent event) {
-      if (hasEnded) {
-        return;
-      }
+
       switch (event) {
-        case FeedEvent.Signal(WatchSignal.Changed changed) when takesParts ->
+        case FeedEvent.Signal(WatchSignal.Changed changed) ->
             RevisionParts.divide(changed, Long.MAX_VALUE).forEach(this::addFragments);
-        case FeedEvent.Signal(WatchSignal.Changed changed) -> addForOlderNode(changed);
-        case FeedEvent.Signal(WatchSignal.Damaged _) when !takesParts -> // it tries another replica
-            take(new FeedEvent.Signal(new WatchSignal.Refused(Refusal.NO_LEADER)));
+
         case FeedEvent.Signal(WatchSignal.Ended _) -> {
           add(event);
           send();
@@ -256,34 +236,19 @@ public final class RangeFeedServer {
       }
     }
 
-    private void addForOlderNode(WatchSignal.Changed part) {
-      storedBytes += ResponseValues.bytesOf(ResponseValues.of(part, Long.MAX_VALUE));
-      if (storedBytes > ResponseValues.EVENT_BYTES_MAX) {
-        feed.cancel(); // the other node would have to hold all values at once
-        take(new FeedEvent.Signal(WatchSignal.Compacted.OVER_SHARDS));
-        hasEnded = true;
-      } else {
-        addFragments(part);
-      }
-    }
-
     private void addFragments(WatchSignal.Changed part) {
       for (int i = 0; i < part.shown().size(); i++) {
         int at = part.positions().get(i);
-        for (; !takesParts && position < at; position++) {
-          add(HIDDEN);
-        }
+
         add(new FeedEvent.Fragment(part.shown().get(i), true, at - position));
         position = at + 1;
       }
-      if (takesParts || !part.hasMore()) {
-        Changes of = part.of();
-        add(
-            new FeedEvent.EndOfRevision(
-                of.revision(), of.index(), of.term(), of.atMillis(), part.hasMore()));
-        position = 0;
-        storedBytes = 0;
-      }
+
+      Changes of = part.of();
+      add(
+          new FeedEvent.EndOfRevision(
+              of.revision(), of.index(), of.term(), of.atMillis(), part.hasMore()));
+      position = 0;
     }
 
     private void add(FeedEvent event) {

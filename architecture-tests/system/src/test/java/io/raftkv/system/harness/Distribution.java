@@ -54,7 +54,7 @@ public final class Distribution {
     command.addAll(JAVA);
     command.add("--sun-misc-unsafe-memory-access=allow");
     command.add(
-        "--enable-native-access=aircompressor.v3,org.apache.ratis,io.grpc.netty.shaded,io.raftkv.bootstrap,io.raftkv.errno");
+        "--enable-native-access=aircompressor.v3,io.grpc.netty.shaded,io.raftkv.bootstrap,io.raftkv.errno");
     command.addAll(List.of(jvm));
     if (Files.exists(folder.resolve(CACHE))) {
       command.add("-XX:AOTCache=" + folder.resolve(CACHE));
@@ -69,7 +69,7 @@ public final class Distribution {
   public static String toolFlags() {
     List<String> flags = new ArrayList<>(JAVA.subList(1, JAVA.size()));
     flags.add(
-        "--enable-native-access=aircompressor.v3,org.apache.ratis,io.grpc.netty.shaded,io.raftkv.bootstrap,io.raftkv.errno");
+        "--enable-native-access=aircompressor.v3,io.grpc.netty.shaded,io.raftkv.bootstrap,io.raftkv.errno");
     if (Files.exists(FOLDER.resolve(CACHE))) {
       flags.add("-XX:AOTCache=" + FOLDER.resolve(CACHE));
     }

@@ -25,7 +25,7 @@ public final class SecretFingerprints {
 
   /** Returns the fingerprints of the secrets, in their order. Takes some tenths of a second. */
   public static List<String> of(List<String> secrets, UUID clusterId) {
-    // Earlier versions compare only this setting, and must get the same fingerprints.
+    // Nodes of 1.3.0 must get the same fingerprints.
     byte[] salt = ("raftkv auth.jwt_secret " + clusterId).getBytes(StandardCharsets.UTF_8);
     List<String> fingerprints = new ArrayList<>();
     try {

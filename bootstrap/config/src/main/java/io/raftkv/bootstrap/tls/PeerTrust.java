@@ -78,11 +78,7 @@ final class PeerTrust extends EngineTrust {
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {
-    boolean checksAddress = addresses.areChecked();
-    if (checksAddress && engine.getPeerHost() == null) {
-      // This is not logged: each refused node also tries gRPC, which would hide the real cause.
-      throw new CertificateException("the gRPC of earlier versions tells no caller's address");
-    }
+
     checked(
         "a caller at the peers' port",
         chain,
@@ -92,7 +88,7 @@ final class PeerTrust extends EngineTrust {
             cas.checkServerTrusted(chain, ANY_KEY);
           }
           members.check(chain[0], engine.getHandshakeSession());
-          if (checksAddress) {
+          if (addresses.areChecked()) {
             addresses.check(chain[0], InetAddress.ofLiteral(engine.getPeerHost()));
           }
         });

@@ -131,8 +131,7 @@ public final class StandbyFeedRoutes {
         () -> {
           switch (feed.changes().read(store, decode(position))) {
             case ChangeLog.Reply.Read(ChangeBatch batch) -> {
-              boolean knowsLabels = call.requestHeaders().contains("X-Raft-Labels");
-              byte[] bytes = feed.codec().encode(knowsLabels ? batch : batch.withoutLabels());
+              byte[] bytes = feed.codec().encode(batch);
               call.reservation().force(bytes.length);
               StreamedBody.send(
                   call,

@@ -155,8 +155,7 @@ public final class UsageRoute {
           "the history counts only the newest "
               + changes(query.text("history"))
               + " changes of the store, or of each shard";
-      case OLDER_NODE ->
-          "the history of a shard is left out, because its node has an earlier release";
+
       case UNREADABLE ->
           "a part of the history is left out, because it is damaged or its shard does not respond";
     };

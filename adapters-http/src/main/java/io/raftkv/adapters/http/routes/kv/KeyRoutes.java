@@ -156,7 +156,7 @@ public final class KeyRoutes {
         : call.store().execute(new KvRequest.Get(key, revision, consistency, 0, true));
   }
 
-  /** Returns the time of a read, or 0. A header confirms it, since old versions ignore it. */
+  /** Returns the time of a read, or 0. A header confirms it. */
   static long time(HttpCall call) {
     long millis = RequestParser.time(call.query(), "at");
     if (millis != 0) {

@@ -167,7 +167,7 @@ public final class CliContext {
 
   /** Returns the change of a command that may write with several requests. */
   public CommandChange changeInSteps(String message) {
-    return new CommandChange(null, message, this::hint);
+    return new CommandChange(null, message);
   }
 
   /** Returns the change of a command that writes with one request. */

@@ -1,11 +1,9 @@
 package io.raftkv.client.cli.transport;
 
 import io.raftkv.client.BlockingKv;
-import io.raftkv.client.RaftKvException;
 import io.raftkv.client.cli.io.CliException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +18,7 @@ public final class CommandChange {
   public static final int MESSAGE_BYTES_MAX = 1_000;
 
   /** Stands for a command whose only write is a change of its own. */
-  public static final CommandChange NONE = new CommandChange("", "", _ -> {});
+  public static final CommandChange NONE = new CommandChange("", "");
 
   static final String TARGET = "/changes";
 
@@ -28,26 +26,23 @@ public final class CommandChange {
       Pattern.compile("/(keys|batch|txn|import|revert|copy|rename)\\b");
 
   private final String message;
-  private final Consumer<String> hint;
   private @Nullable String id; // empty if the change has none
 
   /**
    * Creates a change.
    *
    * @param id null to fetch one
-   * @param hint prints a warning
    */
-  public CommandChange(@Nullable String id, String message, Consumer<String> hint) {
+  public CommandChange(@Nullable String id, String message) {
     if (message.getBytes(StandardCharsets.UTF_8).length > MESSAGE_BYTES_MAX) {
       throw new CliException(
           CliException.USAGE, "the message has more than " + MESSAGE_BYTES_MAX + " bytes");
     }
     this.id = id;
     this.message = message;
-    this.hint = hint;
   }
 
-  /** Returns the id; empty before the first write, and with an older server. */
+  /** Returns the id; empty before the first write. */
   public synchronized String id() {
     return id == null ? "" : id;
   }
@@ -62,9 +57,7 @@ public final class CommandChange {
       return null;
     }
     HttpReply reply = server.call("POST", TARGET, new byte[0]);
-    if (reply.status() == 404 || reply.status() == 405) {
-      goOnWithoutId();
-    } else if (reply.status() < 300) {
+    if (reply.status() < 300) {
       id = reply.json().path("id").asText();
     }
     return id == null ? reply : null;
@@ -73,23 +66,9 @@ public final class CommandChange {
   /** Returns the operations of a client whose writes belong to this change. */
   synchronized BlockingKv begin(BlockingKv client) {
     if (id == null) {
-      try {
-        id = client.beginChange("").changeId().orElse("");
-      } catch (RaftKvException e) {
-        if (!e.code().equals("unimplemented")) {
-          throw e;
-        }
-        goOnWithoutId();
-      }
+      id = client.beginChange("").changeId().orElse("");
     }
     return id().isEmpty() ? client : client.inChange(id()).withMessage(message);
-  }
-
-  private void goOnWithoutId() {
-    id = "";
-    if (!message.isEmpty()) {
-      hint.accept("Warning: the server's version keeps no message; upgrade it");
-    }
   }
 
   Map<String, String> headers() {

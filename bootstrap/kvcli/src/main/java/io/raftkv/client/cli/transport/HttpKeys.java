@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 /** Access to keys over HTTP. */
 public final class HttpKeys implements KvTransport {
   private static final byte[] NOTHING = {};
-  private static final int METHOD_NOT_ALLOWED = 405;
   private static final int CONFLICT = 409;
   private static final int PRECONDITION_FAILED = 412;
   private static final String STALE = "consistency=stale";
@@ -122,12 +121,7 @@ public final class HttpKeys implements KvTransport {
   public DeletedRange deletePrefix(String prefix) {
     String target = encoding.target("/keys?prefix=", prefix, prefix.isEmpty() ? "&all=true" : "");
     HttpReply reply = server.call("DELETE", target, NOTHING);
-    if (reply.status() == METHOD_NOT_ALLOWED) {
-      throw new CliException(
-          CliException.REFUSED,
-          "the server cannot delete by prefix, which needs RaftKV 1.0.0 or newer; nothing was"
-              + " deleted");
-    }
+
     JsonNode json = reply.orFail().json();
     return new DeletedRange(json.path("revision").asLong(), json.path("deleted").asLong());
   }

@@ -103,11 +103,11 @@ public record HttpReply(int status, HttpHeaders headers, Body body) {
     }
   }
 
-  /** Reads the response to {@code GET /time}. An older server leaves it to this machine's clock. */
+  /** Reads the response to {@code GET /time}. */
   public Instant storeTime() {
-    String time = status() == 404 ? "" : orFail().json().path("time").asText();
+    String time = orFail().json().path("time").asText();
     try {
-      return time.isEmpty() ? Instant.now() : Instant.parse(time);
+      return Instant.parse(time);
     } catch (DateTimeParseException e) {
       throw new CliException(CliException.REFUSED, "the server's response cannot be read");
     }

@@ -188,14 +188,7 @@ public final class HttpTransport implements AutoCloseable {
       // Somebody is replacing the TLS files. The old ones serve until the next attempt.
     }
     LongTarget post = LongTarget.of("GET", target);
-    if (post != null) {
-      var response = stream(server, post.replace(server, request));
-      if (response.statusCode() != LongTarget.UNSUPPORTED) {
-        return response;
-      }
-      response.body().subscribe(HttpResponse.BodySubscribers.discarding());
-    }
-    return stream(server, request);
+    return stream(server, post == null ? request : post.replace(server, request));
   }
 
   private HttpResponse<Flow.Publisher<List<ByteBuffer>>> stream(
@@ -344,10 +337,7 @@ public final class HttpTransport implements AutoCloseable {
     try {
       LongTarget post = LongTarget.of(method, target);
       HttpResponse<byte[]> response =
-          post == null ? null : exchange.send(server, post.replace(server, request));
-      if (response == null || response.statusCode() == LongTarget.UNSUPPORTED) {
-        response = exchange.send(server, request);
-      }
+          exchange.send(server, post == null ? request : post.replace(server, request));
       HttpReply reply = HttpReply.of(stale.check(response));
       if (reply.isProxyFailure()) {
         String what = CallErrors.proxyFailure(server, reply.status());

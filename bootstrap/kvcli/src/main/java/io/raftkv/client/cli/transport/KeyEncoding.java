@@ -58,8 +58,8 @@ public enum KeyEncoding {
   }
 
   /**
-   * Returns a request's target with the key between two texts. The target has base64 only if need
-   * be, because older servers lack that.
+   * Returns a request's target with the key between two texts. The target has base64 only if the
+   * key is no text.
    */
   public String target(String before, String key, String after) {
     byte[] bytes = parse(key).toByteArray();

@@ -12,8 +12,6 @@ import org.jspecify.annotations.Nullable;
  * body.
  */
 record LongTarget(String method, String path, String query) {
-  /** The status by which an older server refuses such a POST. It may still take the URL. */
-  static final int UNSUPPORTED = 405;
 
   /** The longest target that every server takes. */
   private static final int CHARS_MAX = 14_000;

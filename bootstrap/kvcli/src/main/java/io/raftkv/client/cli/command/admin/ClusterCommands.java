@@ -281,10 +281,8 @@ public final class ClusterCommands {
 
     @Override
     public void run() {
-      Map<String, Object> fields = PlainJson.fields(NODE_ID, node, "addr", address);
-      if (learner) { // earlier servers refuse the field
-        fields.put("learner", true);
-      }
+      Map<String, Object> fields =
+          PlainJson.fields(NODE_ID, node, "addr", address, "learner", learner);
       JsonNode reply = cli.call("POST", "/cluster/join", fields);
       cli.print(reply, "Added node '" + node + "' at " + address);
     }

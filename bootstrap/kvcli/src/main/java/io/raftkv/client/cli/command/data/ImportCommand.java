@@ -206,7 +206,7 @@ public final class ImportCommand implements Runnable {
     try (StepProgress progress = new StepProgress(cli)) {
       var _ = steps.check(progress);
     }
-    hintAtOlder(to);
+
     List<String> names = new ArrayList<>();
     long deleted =
         !options.delete
@@ -299,7 +299,7 @@ public final class ImportCommand implements Runnable {
       }
       long keys = new ImportCheck(to, options.ignoreQuota).run(lines, "", false);
       if (options.dryRun) {
-        hintAtOlder(to);
+
         return keys;
       }
       try (Interruption _ = Interruption.ofThisThread();
@@ -320,13 +320,6 @@ public final class ImportCommand implements Runnable {
       }
       cli.hint("Only the file is checked, not the limits of the server: " + error.text());
       return false;
-    }
-  }
-
-  private void hintAtOlder(RaftKvStore to) {
-    if (to.limits().isOlder()) {
-      cli.hint(
-          "The server is older than kvcli, so scopes and the memory of shards were not checked");
     }
   }
 

@@ -110,16 +110,13 @@ public final class DebugCommand implements Runnable {
         reasons.put(server, String.valueOf(e.getMessage()));
         continue;
       }
-      if (reply.status() != 404 && reply.status() != 503) {
+      if (reply.status() != 503) {
         return reply.orFail().bytes();
       }
       responding.add(server);
       reasons.put(
           server,
-          reply.status() == 404
-              ? "the node runs an earlier release, which gives no more"
-              : "the node cannot confirm an admin now, and gives no more: "
-                  + reply.error().getMessage());
+          "the node cannot confirm an admin now, and gives no more: " + reply.error().getMessage());
     }
     if (responding.isEmpty()) {
       throw new CliException(CliException.UNREACHABLE, String.join("; ", reasons.values()));

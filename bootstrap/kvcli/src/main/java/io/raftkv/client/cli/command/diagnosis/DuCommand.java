@@ -135,11 +135,7 @@ public final class DuCommand implements Runnable {
               "GET",
               KeyEncoding.of(base64).target("/usage?prefix=", prefix, parameters),
               new byte[0]);
-      if (reply.status() == 404) {
-        throw new CliException(
-            CliException.REFUSED,
-            "the server's version has no du; ask an upgraded node, or count a backup with --from");
-      }
+
       return reply.orFail().json();
     }
   }

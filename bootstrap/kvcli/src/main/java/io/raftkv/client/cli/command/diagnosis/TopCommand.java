@@ -80,11 +80,7 @@ public final class TopCommand implements Runnable {
   }
 
   private void print(HttpReply reply) {
-    if (reply.status() == 404) {
-      throw new CliException(
-          CliException.REFUSED,
-          "this server runs an earlier release, which does not count its load; name another node with --server");
-    }
+
     JsonNode top = reply.orFail().json();
     if (cli.json()) {
       cli.out().println(top);

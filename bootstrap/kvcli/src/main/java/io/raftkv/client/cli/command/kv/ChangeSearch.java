@@ -42,7 +42,7 @@ final class ChangeSearch {
     if (ofPrefix == null) {
       throw new CliException(CliException.REFUSED, "the history has no change of these keys");
     }
-    JsonNode own = isFolder() || server.lacksChangeIds() ? null : newestOfName();
+    JsonNode own = isFolder() ? null : newestOfName();
     JsonNode row = own == null ? ofPrefix : own;
     if (!row.path("id").equals(ofPrefix.path("id"))) {
       cli.hint(
@@ -107,11 +107,7 @@ final class ChangeSearch {
    * @param isNamed whether the user has named the changes, and so may mean only a part of one
    */
   void checkLimits(ChangeIds changes, boolean isNamed) {
-    if (server.lacksChangeIds()) {
-      cli.hint(
-          "Warning: the server's version does not link the steps of a command, so this may be only one step; upgrade it");
-      return;
-    }
+
     Totals inside = Totals.NONE;
     boolean mayBeStep = false;
     Set<String> unknown = new TreeSet<>(changes.ids());

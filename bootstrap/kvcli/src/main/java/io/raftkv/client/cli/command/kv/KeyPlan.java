@@ -44,15 +44,11 @@ final class KeyPlan {
   /** The wanted state of a key that has this revision; 0 if it is absent. */
   record Write(KeyState wanted, long revision) {}
 
-  /** Asks the server whether it can write such a plan. */
+  /** Asks the server how many keys it changes at once. */
   KeyPlan(CliContext cli, UndoCalls server) {
     this.cli = cli;
     this.server = server;
     var _ = server.keySpace();
-    if (server.lacksChangeIds()) {
-      throw new CliException(
-          CliException.REFUSED, "this needs a server of RaftKV 1.3 or newer; nothing was written");
-    }
   }
 
   /** Adds writes that are applied together. */

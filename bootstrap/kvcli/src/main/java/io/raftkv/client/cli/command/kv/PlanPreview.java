@@ -156,7 +156,7 @@ final class PlanPreview {
       case "expired" -> "its time to live is over";
       case "forbidden" -> "you may not write it";
       case "too_large" -> "it exceeds the server's limits";
-      case "maybe_created" -> "it may have been created anew; upgrade the server to find out";
+
       default -> obstacle;
     };
   }

@@ -302,7 +302,7 @@ final class PlanRun {
   private void apply(PlanFile plan, String choices) throws IOException {
     String kept = "The plan stays in " + path + "; " + choices;
     PlanFile.Goal goal = plan.goal();
-    server.writing(new CommandChange(goal.change(), goal.message(), cli::hint));
+    server.writing(new CommandChange(goal.change(), goal.message()));
     int damaged;
     try {
       damaged = plan.forEachPending(isOneByOne ? this::sendOneByOne : this::send);

@@ -1,7 +1,6 @@
 package io.raftkv.client.cli.command.kv;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.client.cli.context.CliContext;
 import io.raftkv.client.cli.context.RetriedCalls;
 import io.raftkv.client.cli.io.CliException;
@@ -26,9 +25,7 @@ final class UndoCalls implements AutoCloseable {
   private final KeyEncoding encoding;
   private final RetriedCalls calls;
   private final PrintStream out;
-  private final String servers;
   private boolean wasServed;
-  private boolean isOlder;
   private boolean isStandby;
   private int atomicChanges;
 
@@ -36,7 +33,6 @@ final class UndoCalls implements AutoCloseable {
     this.encoding = encoding;
     this.calls = new RetriedCalls(cli);
     this.out = cli.out();
-    this.servers = cli.connection().servers();
   }
 
   /** Returns the store's time. This machine's clock may be wrong. */
@@ -54,16 +50,10 @@ final class UndoCalls implements AutoCloseable {
 
   /** Returns the identity of the store and of the user's root in it. */
   String keySpace() {
-    HttpReply reply = send("GET", "/revert", new byte[0]);
-    isOlder = reply.status() == 404 || reply.status() == 405;
-    if (!isOlder) {
-      JsonNode json = reply.orFail().json();
-      isStandby = json.path("standby").asBoolean();
-      atomicChanges = json.path("atomic_changes").asInt();
-      return json.path("key_space").asText();
-    }
-    // An older server names no identity, so its address stands for one.
-    return servers + " " + send("GET", "/auth/me", new byte[0]).json().findPath("root").asText();
+    JsonNode json = send("GET", "/revert", new byte[0]).orFail().json();
+    isStandby = json.path("standby").asBoolean();
+    atomicChanges = json.path("atomic_changes").asInt();
+    return json.path("key_space").asText();
   }
 
   KeyEncoding encoding() {
@@ -75,16 +65,9 @@ final class UndoCalls implements AutoCloseable {
     return atomicChanges;
   }
 
-  /** Returns whether the response to {@link #keySpace} was from a server before 1.3. */
-  boolean lacksChangeIds() {
-    return atomicChanges == 0;
-  }
-
-  /** Returns the id for a new change; empty if the server has no such ids. */
+  /** Returns the id for a new change. */
   String beginChange() {
-    return lacksChangeIds()
-        ? ""
-        : send("POST", "/changes", new byte[0]).orFail().json().path("id").asText();
+    return send("POST", "/changes", new byte[0]).orFail().json().path("id").asText();
   }
 
   /** Makes the later writes belong to a change. */
@@ -109,17 +92,13 @@ final class UndoCalls implements AutoCloseable {
             + (since.time() == null ? "&revision=" + since.revision() : "&since=" + since.time())
             + "&values="
             + values
-            + (values && !lacksChangeIds() ? "&new_values=true" : "")
-            + (keepCreated && !isOlder ? "&keep_created=true" : "")
+            + (values ? "&new_values=true" : "")
+            + (keepCreated ? "&keep_created=true" : "")
             + "&cursor=";
     String cursor = "";
     do {
       JsonNode page = call("GET", target + cursor, new byte[0], "changes");
-      for (JsonNode change : page.path("changes")) {
-        if (keepCreated && isOlder && change.path("kind").asText().equals("changed")) {
-          ((ObjectNode) change).put("obstacle", "maybe_created");
-        }
-      }
+
       pages.accept(page);
       cursor = page.path("next_cursor").asText();
     } while (!cursor.isEmpty());
@@ -147,14 +126,7 @@ final class UndoCalls implements AutoCloseable {
 
   private ChangeRows rows(String target) {
     return new ChangeRows(
-        cursor -> {
-          HttpReply reply = send("GET", target + "&by=change&cursor=" + cursor, new byte[0]);
-          boolean isOfOlder =
-              reply.json().path("error").asText().contains("unknown query parameter, by");
-          return isOfOlder
-              ? call("GET", target + "&cursor=" + cursor, new byte[0], "changes")
-              : read(reply, target, "changes");
-        });
+        cursor -> call("GET", target + "&by=change&cursor=" + cursor, new byte[0], "changes"));
   }
 
   /** Returns what changes have done in the whole store; nothing if that is unknown. */
@@ -195,29 +167,11 @@ final class UndoCalls implements AutoCloseable {
 
   /** Returns a response that has this array. */
   private JsonNode call(String method, String target, byte[] body, String array) {
-    return read(send(method, target, body), target, array);
-  }
-
-  private static JsonNode read(HttpReply reply, String target, String array) {
-    if (reply.status() == 404) {
-      String missing = target.startsWith("/changes") ? "list of changes" : "diff and revert";
-      throw new CliException(
-          CliException.REFUSED, "the server's version has no " + missing + "; upgrade it");
-    }
-    if (reply.json().path("error").asText().contains("unknown query parameter, change")) {
-      throw cannotUndo();
-    }
-    JsonNode json = reply.orFail().json();
+    JsonNode json = send(method, target, body).orFail().json();
     if (!json.path(array).isArray()) {
       throw new CliException(CliException.REFUSED, "the server's response cannot be read");
     }
     return json;
-  }
-
-  static CliException cannotUndo() {
-    return new CliException(
-        CliException.REFUSED,
-        "the server's version cannot undo a single change; upgrade it, or use kvcli revert");
   }
 
   /** Returns the author of a change for people: its user, and the API key after a slash. */

@@ -119,11 +119,7 @@ public final class UndoCommand implements Runnable {
     UndoCalls server = run.server();
     ChangeSearch search = new ChangeSearch(cli, server, prefix);
     ChangeIds ids = named == null ? idOf(at == null ? search.newest() : search.at(at)) : named;
-    if (server.lacksChangeIds() && !ids.isSingleRevision()) {
-      throw new CliException(
-          CliException.REFUSED,
-          "the server's version undoes only one revision at a time; upgrade it, or begin with the newest revision");
-    }
+
     search.checkLimits(ids, named != null);
     run.begin(
         new PlanFile.Goal(
@@ -145,9 +141,7 @@ public final class UndoCommand implements Runnable {
 
   /** Says which change the search has found. */
   private ChangeIds idOf(JsonNode row) {
-    if (!row.has("id")) {
-      throw UndoCalls.cannotUndo();
-    }
+
     if (!cli.json()) {
       cli.out().println(ChangeRows.describe(row));
       cli.out().flush();

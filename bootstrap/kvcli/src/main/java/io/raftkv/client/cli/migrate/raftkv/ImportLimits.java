@@ -2,20 +2,14 @@ package io.raftkv.client.cli.migrate.raftkv;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
-import io.raftkv.client.cli.io.JsonText;
 import io.raftkv.client.cli.io.TerminalText;
 import io.raftkv.client.cli.migrate.KeyState;
-import io.raftkv.client.cli.transport.HttpReply;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.function.IntFunction;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,26 +17,20 @@ import org.jspecify.annotations.Nullable;
  *
  * @param requestBytes the server's {@code performance.max_request_size}
  * @param keyBytes the server's {@code performance.max_key_size}
- * @param isOlder whether the server is too old for {@code /import}, and so reports no rights
  * @param etcdBytes the size of a key with its value that {@code POST /import} takes in any case
  * @param rootBytes the size of the caller's root, which the store adds to each key
  */
 public record ImportLimits(
     int requestBytes,
     int keyBytes,
-    boolean isOlder,
     int etcdBytes,
     int rootBytes,
     Ranges writable,
     List<Quota> quotas) {
   private static final byte[] NOTHING = {};
-  private static final int REQUEST_BYTES = 1 << 20;
   private static final int REQUEST_BYTES_MAX = 8 << 20;
-  private static final int KEY_BYTES = 4_096;
   private static final int KEY_BYTES_MAX = 65_535;
   private static final String REQUEST_SETTING = "performance.max_request_size";
-  private static final Pattern LIMIT =
-      Pattern.compile("(?:longer than|at most) ([0-9]{1,9}) bytes");
 
   /**
    * A limit for the memory of the keys in some ranges.
@@ -91,75 +79,27 @@ public record ImportLimits(
 
   /** Asks the server, and writes nothing. */
   static ImportLimits of(RaftKvStore server) {
-    HttpReply reply = server.call("GET", "/import", NOTHING);
-    if (reply.status() == 404) {
-      return ofOlder(server);
-    }
-    JsonNode json = reply.orFail().json();
+    JsonNode json = server.call("GET", "/import", NOTHING).orFail().json();
     List<Quota> quotas = new ArrayList<>();
     for (JsonNode quota : json.path("quotas")) {
-      quotas.add(quota(quota.path("name").asText(), quota, "used_bytes"));
+      quotas.add(quota(quota));
     }
     return new ImportLimits(
-        json.path("max_request_size").asInt(REQUEST_BYTES),
-        json.path("max_key_size").asInt(KEY_BYTES),
-        false,
+        json.path("max_request_size").asInt(),
+        json.path("max_key_size").asInt(),
         json.path("etcd_request_size").asInt(),
         json.path("root_size").asInt(),
         Ranges.of(json.path("writable")),
         quotas);
   }
 
-  private static Quota quota(String name, JsonNode json, String usedField) {
+  private static Quota quota(JsonNode json) {
     return new Quota(
-        TerminalText.printable(name),
+        TerminalText.printable(json.path("name").asText()),
         json.path("quota_bytes").asLong(),
-        json.path(usedField).asLong(),
+        json.path("used_bytes").asLong(),
         Ranges.of(json.path("ranges")),
         json.path("heap_only").asBoolean());
-  }
-
-  /** Learns the limits of an older server from its refusals of requests that write nothing. */
-  private static ImportLimits ofOlder(RaftKvStore server) {
-    int request =
-        limit(n -> server.call("POST", "/batch", blanks(n)), REQUEST_BYTES, REQUEST_BYTES_MAX);
-    int key =
-        limit(n -> server.call("GET", "/keys/" + "k".repeat(n), NOTHING), KEY_BYTES, KEY_BYTES_MAX);
-    List<Quota> quotas = new ArrayList<>();
-    if (server.call("GET", "/cluster/shards", NOTHING).json().path("count").asInt() <= 1) {
-      for (JsonNode node : server.call("GET", "/cluster/nodes", NOTHING).json().path("nodes")) {
-        if (node.path("quota_bytes").asLong() > 0) {
-          quotas.add(
-              quota(
-                  "storage.quota_bytes of the node " + node.path("id").asText(),
-                  node,
-                  "size_bytes"));
-        }
-      }
-    }
-    return new ImportLimits(
-        request, key, true, 0, 0, Ranges.of(JsonText.MAPPER.missingNode()), quotas);
-  }
-
-  private static byte[] blanks(int count) {
-    byte[] blanks = new byte[count];
-    Arrays.fill(blanks, (byte) ' ');
-    return blanks;
-  }
-
-  /** Sends ever larger requests until a response names the limit. */
-  private static int limit(IntFunction<HttpReply> request, int usual, int most) {
-    for (int size : new int[] {usual + 1, Math.min(8 * usual, most), most}) {
-      HttpReply reply = request.apply(size);
-      if (reply.status() == 401 || (reply.status() == 403 && usual == REQUEST_BYTES)) {
-        var _ = reply.orFail(); // the caller may write nothing
-      }
-      Matcher named = LIMIT.matcher(reply.json().path("error").asText());
-      if (named.find()) {
-        return Integer.parseInt(named.group(1));
-      }
-    }
-    return most;
   }
 
   /** Returns whether {@code /keys/KEY} takes the write. It carries the value as it is. */
@@ -189,14 +129,7 @@ public record ImportLimits(
               .formatted(key.valueBytes(), REQUEST_SETTING, REQUEST_BYTES_MAX)
           : exceeds("has a value of", key.valueBytes(), REQUEST_SETTING, requestBytes);
     }
-    if (isOlder() && !fitsPath(key) && WriteRequests.batchBytes(key) > requestBytes) {
-      return exceeds(
-              "is not UTF-8, so it needs a request of",
-              WriteRequests.batchBytes(key),
-              REQUEST_SETTING,
-              requestBytes)
-          + ", or upgrade the server";
-    }
+
     return writable.contains(key.key())
         ? null
         : "is outside of the scopes and roles that you may write; use other credentials";

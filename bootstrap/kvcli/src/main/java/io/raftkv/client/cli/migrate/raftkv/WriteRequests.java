@@ -43,11 +43,6 @@ final class WriteRequests {
     return all.requests;
   }
 
-  /** Returns the size of a batch that has only this key. */
-  static int batchBytes(KeyState key) {
-    return BEGIN.length + operation(key).length + END.length;
-  }
-
   private void add(KeyState key) {
     String rejectionReason = limits.rejectionReason(key);
     if (rejectionReason != null) {
