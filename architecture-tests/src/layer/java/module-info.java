@@ -5,7 +5,6 @@ module io.raftkv.layer {
   requires io.grpc.netty.shaded;
   requires io.raftkv.bootstrap;
   requires io.raftkv.protocol;
-  requires org.apache.ratis;
   requires org.jboss.logging;
   requires org.jboss.threads;
   requires undertow.core;

@@ -3,7 +3,6 @@ package io.raftkv.architecture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.File;
 import java.io.IOException;
 import java.lang.module.Configuration;
 import java.lang.module.ModuleFinder;
@@ -16,11 +15,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Loads all modules of the product into one module layer, and starts each kind of server in it. */
 final class LayerIT {
-  @TempDir Path folder;
 
   /** Leaves out ZooKeeper and what it brings: its jars share packages, and are no modules. */
   private static List<Path> modulesOfBenchmarks() throws IOException {
@@ -69,10 +66,8 @@ final class LayerIT {
     thread.setContextClassLoader(loader);
     try {
       Object answers =
-          Class.forName("io.raftkv.layer.EveryServer", true, loader)
-              .getMethod("call", File.class)
-              .invoke(null, folder.toFile());
-      assertEquals(List.of("applied 1", "served", "found true"), answers);
+          Class.forName("io.raftkv.layer.EveryServer", true, loader).getMethod("call").invoke(null);
+      assertEquals(List.of("served", "found true"), answers);
     } finally {
       thread.setContextClassLoader(before);
     }

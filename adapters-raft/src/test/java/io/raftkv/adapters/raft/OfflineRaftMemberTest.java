@@ -18,6 +18,7 @@ import io.raftkv.application.port.NewerFormatException;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.log.BatchCodec;
 import io.raftkv.application.port.log.OfflineMember;
+import io.raftkv.domain.OldestRelease;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
@@ -55,12 +56,12 @@ final class OfflineRaftMemberTest {
       new BatchCodec() {
         @Override
         public int newestFormat() {
-          return OLDEST_FORMAT;
+          return OldestRelease.FORMAT;
         }
 
         @Override
         public int formatOf(ByteBuffer encoded) {
-          return OLDEST_FORMAT;
+          return OldestRelease.FORMAT;
         }
 
         @Override
@@ -75,7 +76,7 @@ final class OfflineRaftMemberTest {
             throw new MalformedBytesException("it is malformed");
           }
           if (key.equals("!")) {
-            throw new NewerFormatException("the batch", 2, OLDEST_FORMAT);
+            throw new NewerFormatException("the batch", newestFormat() + 1, newestFormat());
           }
           return batch(key);
         }

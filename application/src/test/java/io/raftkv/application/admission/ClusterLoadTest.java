@@ -12,7 +12,6 @@ import io.raftkv.application.load.LoadAccount;
 import io.raftkv.application.load.LoadOrder;
 import io.raftkv.application.shard.rpc.ShardResponse;
 import io.raftkv.application.shard.rpc.ShardTransport;
-import io.raftkv.application.shard.rpc.StatsResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -42,9 +41,9 @@ final class ClusterLoadTest {
   void addsUpTheNodesAndNamesTheMissingOnes() {
     account.addRequest(from("a"), () -> 1);
     Map<String, ShardResponse> responses =
-        Map.of("n2", alone.local(), "old", new StatsResponse.Report("", 0, 0, List.of()));
+        Map.of("n2", alone.local(), "idle", new ShardResponse.NoReplica());
     List<Cluster.Member> members =
-        Stream.of("n1", "n2", "old", "down")
+        Stream.of("n1", "n2", "idle", "down")
             .map(
                 id -> new Cluster.Member(id, id, true, "follower", null, null, 0, 0, 0, null, null))
             .toList();
@@ -58,11 +57,7 @@ final class ClusterLoadTest {
             .join();
     assertEquals(List.of("n1", "n2"), report.nodes());
     assertEquals(
-        Map.of(
-            "old",
-            "it runs an earlier release, which does not count its load",
-            "down",
-            "it did not answer within a second"),
+        Map.of("idle", "it does not serve now", "down", "it did not answer within a second"),
         report.missing());
     assertEquals(Map.of(new Client(null, "a", 0), new Cost(30, 0, 0, 0)), report.load().clients());
   }

@@ -11,6 +11,7 @@ import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.api.admin.NodeStatus;
 import io.raftkv.application.api.admin.Standby;
 import io.raftkv.application.api.admin.StoreStatistics;
+import io.raftkv.domain.OldestRelease;
 import io.raftkv.domain.standby.StandbyState;
 import java.time.Duration;
 import java.time.Instant;
@@ -195,6 +196,35 @@ final class AlarmRulesTest {
     evaluateFor(true, members, AlarmRules.SILENT.plusSeconds(1));
     assertEquals("member_silent", codes());
     assertTrue(message().startsWith("n3 answers, but belongs to another cluster;"), message());
+  }
+
+  private static Member outdated(String id) {
+    return new Member(
+        id, id + ":7000", true, Member.UNREACHABLE, null, null, 0, 0, 0, Member.OUTDATED);
+  }
+
+  @Test
+  void anOutdatedMemberIsNotSaidToBeDown() {
+    List<Member> members = List.of(member("n1", true), member("n2", true), outdated("n3"));
+    evaluateFor(true, members, AlarmRules.SILENT.plusSeconds(1));
+    assertEquals("member_silent", codes());
+    assertEquals(
+        "n3 had a release before 1.3.0 when last heard of; " + OldestRelease.ADVICE, message());
+  }
+
+  @Test
+  void theLackOfALeaderIsExplainedByOutdatedMembers() {
+    List<Member> members = List.of(member("n1", true), outdated("n2"), outdated("n3"));
+    evaluateFor(false, members, AlarmRules.LEADERLESS.plusSeconds(1));
+    assertEquals(
+        "this node knows no leader and takes no writes: n2 and n3 had a release before 1.3.0"
+            + " when last heard of; "
+            + OldestRelease.ADVICE,
+        message());
+
+    String withMajority =
+        Quorum.of(List.of(member("n1", true), member("n2", true), outdated("n3"))).text();
+    assertTrue(withMajority.contains("an election should end within seconds"), withMajority);
   }
 
   @Test

@@ -8,8 +8,6 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.port.log.LeaseRenewer;
 import io.raftkv.application.port.log.LeaseRenewer.Response;
-import io.raftkv.application.port.log.ReplicatedState;
-import io.raftkv.domain.BatchFormat;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.snapshot.StateLoader;
 import io.raftkv.domain.standby.StandbyCommand;
@@ -90,21 +88,6 @@ final class LeaseCheckpointerTest {
     assertEquals(RENEWED, fixture.renew(7L));
     fixture.apply(late.command());
     assertEquals(10_000, remainingAtNextLeader());
-  }
-
-  @Test
-  void aClusterWithAnOlderMemberRenewsWithoutTheLog() {
-    holdCheckpoint().reply().complete(new WriteReply.Refused(Refusal.UPGRADING));
-    assertEquals(RENEWED, fixture.renew(7L));
-    assertEquals(1, fixture.machine.view().appliedIndex());
-  }
-
-  @Test
-  void aMemberOfUnknownVersionCannotHoldBackTheClearing() {
-    ReplicatedState state = ReplicatedState.of(fixture.machine);
-    assertEquals(BatchFormat.FIRST, state.formatInUse());
-    fixture.pass(1_000);
-    assertEquals(BatchFormat.TENTH, state.formatInUse());
   }
 
   @Test

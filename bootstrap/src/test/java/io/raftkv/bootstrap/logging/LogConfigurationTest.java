@@ -51,14 +51,13 @@ final class LogConfigurationTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"warn, b", "info, b d", "debug, b c d e"})
+  @CsvSource({"warn, b", "info, b d", "debug, b d e"})
   void librariesLogOnlyWarnings(String level, String expected) throws IOException {
     log(
         new LogConfiguration(Level.toLevel(level), "{\"m\":" + MESSAGE + "}", outputs(0, 0)),
         context -> {
           context.getLogger("org.apache.ratis.server").info("a");
           context.getLogger("org.apache.ratis.server").warn("b");
-          context.getLogger("org.apache.ratis.grpc.server").warn("c");
           context.getLogger("io.raftkv").info("d");
           context.getLogger("io.raftkv").debug("e");
         });

@@ -155,16 +155,16 @@ final class BadServerTest {
   }
 
   @Test
-  void aMethodThatOldServersLackNamesTheVersion() throws Exception {
-    String name = "old-" + UUID.randomUUID();
-    Server old = InProcessServerBuilder.forName(name).directExecutor().build().start();
+  void aMethodThatTheServerLacksIsNamed() throws Exception {
+    String name = "empty-" + UUID.randomUUID();
+    Server empty = InProcessServerBuilder.forName(name).directExecutor().build().start();
     try (RaftKvClient client = RaftKvClient.connect(Channels.IN_PROCESS + name)) {
       RaftKvException failure = assertThrows(RaftKvException.class, () -> client.deletePrefix("a"));
       assertEquals("unimplemented", failure.code());
       assertEquals(Outcome.NOT_DONE, failure.outcome());
-      assertTrue(failure.getMessage().contains("needs RaftKV 1.0.0 or newer"), failure::getMessage);
+      assertTrue(failure.getMessage().contains("the server does not know "), failure::getMessage);
     } finally {
-      var _ = old.shutdownNow();
+      var _ = empty.shutdownNow();
     }
   }
 

@@ -24,9 +24,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 
 /**
  * Sends Raft's messages and RaftKV's own to one other node. No call waits for the network. Answers
- * complete on a network thread. Thread-safe.
+ * complete on a network thread. Thread-safe. Only the tests of races extend this class.
  */
-public final class PeerChannel {
+public class PeerChannel {
   private final PeerConnection connection;
 
   public PeerChannel(PeerConnection connection) {

@@ -62,8 +62,7 @@ final class PeerConnectionTest {
             new ConnectionLimit(8, 0, System::nanoTime),
             null,
             threads,
-            this::response,
-            (connection, first, tls, ended) -> connection.close());
+            this::response);
     peerConnection = new PeerConnection("127.0.0.1:" + port.number(), null, threads, unsent);
   }
 
@@ -124,7 +123,7 @@ final class PeerConnectionTest {
         (_, _) -> {
           throw new IOException("ends the connection");
         };
-    try (PeerListener busy = PeerListener.open(anyPort, full, null, threads, ending, mock());
+    try (PeerListener busy = PeerListener.open(anyPort, full, null, threads, ending);
         PeerConnection caller =
             new PeerConnection("127.0.0.1:" + busy.number(), null, threads, unsent)) {
       caller.onLoss(lost::countDown);
@@ -282,8 +281,7 @@ final class PeerConnectionTest {
             new ConnectionLimit(8, 0, System::nanoTime),
             null,
             threads,
-            this::response,
-            (connection, first, tls, ended) -> connection.close())) {
+            this::response)) {
       assertEquals(2, sendRequest(ECHO, new byte[2]).join().length);
       assertEquals(number, again.number());
     }
@@ -296,8 +294,7 @@ final class PeerConnectionTest {
     for (int round = 0; round < 200; round++) {
       ConnectionLimit limit = new ConnectionLimit(8, 0, System::nanoTime);
       PeerListener closing =
-          PeerListener.open(
-              new InetSocketAddress(host, 0), limit, null, threads, this::response, mock());
+          PeerListener.open(new InetSocketAddress(host, 0), limit, null, threads, this::response);
       try (closing;
           var caller = new PeerConnection("127.0.0.1:" + closing.number(), null, threads, unsent)) {
         caller.dial().close();
@@ -306,22 +303,20 @@ final class PeerConnectionTest {
     }
   }
 
-  /** A node of an earlier version takes the greeting for broken HTTP/2, and ends the connection. */
+  /** A server of gRPC takes the greeting for broken HTTP/2, and ends the connection. */
   @Test
-  void olderNodeIsRecognized() throws Exception {
-    try (ServerSocket older = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        PeerConnection toOlder =
-            new PeerConnection("127.0.0.1:" + older.getLocalPort(), null, threads, unsent)) {
-      CompletableFuture<byte[]> response = toOlder.sendRequest(ECHO, Payload.NONE, TIMEOUT);
-      try (Socket connection = older.accept();
+  void aServerThatDoesNotGreetIsRecognized() throws Exception {
+    try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        PeerConnection toOther =
+            new PeerConnection("127.0.0.1:" + other.getLocalPort(), null, threads, unsent)) {
+      CompletableFuture<byte[]> response = toOther.sendRequest(ECHO, Payload.NONE, TIMEOUT);
+      try (Socket connection = other.accept();
           InputStream in = connection.getInputStream();
           OutputStream out = connection.getOutputStream()) {
         assertArrayEquals(PeerConnection.MAGIC, in.readNBytes(PeerConnection.MAGIC.length));
         out.write(new byte[] {0, 0, 8, 7, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1}); // a GOAWAY
       }
-      assertInstanceOf(
-          NoGreetingException.class,
-          assertThrows(CompletionException.class, response::join).getCause());
+      assertInstanceOf(NoGreetingException.class, error(response).getCause());
     }
   }
 

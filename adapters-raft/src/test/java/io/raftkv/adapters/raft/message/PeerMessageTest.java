@@ -1,6 +1,7 @@
 package io.raftkv.adapters.raft.message;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,6 +21,8 @@ import io.raftkv.application.port.NewerFormatException;
 import io.raftkv.application.port.log.LeaseRenewer;
 import io.raftkv.application.trace.RequestTrace;
 import io.raftkv.application.trace.TraceParent;
+import io.raftkv.domain.BatchFormat;
+import io.raftkv.domain.OldestRelease;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -37,7 +40,7 @@ final class PeerMessageTest {
   private static final PeerStatus REPORT =
       new PeerStatus(
           "n1",
-          new Release("1.0.0", 1),
+          new Release(OldestRelease.VERSION, OldestRelease.FORMAT),
           ID,
           new Incarnation(new UUID(3, 4), 12),
           true,
@@ -60,7 +63,7 @@ final class PeerMessageTest {
   private static final PeerStatus NOBODY =
       new PeerStatus(
           "ä",
-          new Release("", 7),
+          new Release("", BatchFormat.NEWEST),
           null,
           Incarnation.initial(ID),
           false,
@@ -138,8 +141,7 @@ final class PeerMessageTest {
           new PeerMessage.Changed(new ChangeReply.Unknown("lost")),
           new PeerMessage.Leave(ID, "n3"),
           new PeerMessage.Ack(),
-          new PeerMessage.FetchSnapshot(ID, 12),
-          new PeerMessage.FetchSnapshot(ID, 12, true),
+          new PeerMessage.TransferSnapshot(new PeerMessage.FetchSnapshot(ID, 12, false), ID, 0),
           new PeerMessage.TransferSnapshot(new PeerMessage.FetchSnapshot(ID, 12, true), ID, 7),
           new PeerMessage.FetchValue(ID, 12, bytes(1, 2)),
           new PeerMessage.FetchDebugFiles(new UUID(1, 2), 5),
@@ -208,20 +210,44 @@ final class PeerMessageTest {
     assertEquals(new PeerMessage.Refused(Refusal.UPGRADING), PeerMessage.of(refused));
   }
 
-  /**
-   * Older versions end before the store's time, the security settings, the addresses of further
-   * APIs, or the condition.
-   */
+  /** Returns the message of a report that names this format, and lacks its last bytes. */
+  private static byte[] reportOf(PeerStatus status, int format, int missingBytes) {
+    byte[] whole = new PeerMessage.Report(status).toBytes();
+    ByteBuffer bytes = ByteBuffer.wrap(Arrays.copyOf(whole, whole.length - missingBytes));
+    bytes.putInt(2, bytes.getInt(2) - missingBytes);
+    int versionAt = 6 + Integer.BYTES + bytes.getInt(6);
+    return bytes.putInt(versionAt + Integer.BYTES + bytes.getInt(versionAt), format).array();
+  }
+
+  /** A report of 1.2.0 ends before the flags. */
   @Test
-  void reportOfAnOlderVersionIsRead() throws MalformedBytesException {
-    byte[] report = new PeerMessage.Report(REPORT).toBytes();
-    for (int beforeTime : new int[] {0, Integer.BYTES, 2 * Integer.BYTES, 2 * Integer.BYTES + 1}) {
-      int missing = beforeTime + Long.BYTES + FLAG_BYTES;
-      int length = report.length - missing;
-      ByteBuffer older = ByteBuffer.allocate(length).put(report, 0, length);
-      older.putInt(2, older.getInt(2) - missing);
-      assertEquals(new PeerMessage.Report(REPORT), PeerMessage.of(older.array()));
+  void theReportOfAnOlderReleaseIsRefusedWithAdvice() {
+    for (PeerStatus status : List.of(REPORT, CONDITION, NOBODY)) {
+      byte[] report = reportOf(status, 11, FLAG_BYTES);
+      assertEquals(
+          "the node " + status.nodeId() + " runs a release before 1.3.0; " + OldestRelease.ADVICE,
+          assertThrows(OlderReleaseException.class, () -> PeerMessage.of(report)).getMessage());
     }
+    assertThrows(OlderReleaseException.class, () -> PeerMessage.of(reportOf(REPORT, 11, 0)));
+  }
+
+  @Test
+  void aShortReportOfASupportedReleaseIsOnlyMalformed() {
+    byte[] report = reportOf(REPORT, OldestRelease.FORMAT, FLAG_BYTES);
+    assertFalse(
+        assertThrows(MalformedBytesException.class, () -> PeerMessage.of(report))
+            instanceof OlderReleaseException);
+  }
+
+  /** A node of 1.3.0 sends such a report when it asks whether it was removed. */
+  @Test
+  void aCompleteReportWithFormatOneAndNoClusterIsRead() throws MalformedBytesException {
+    PeerMessage read = PeerMessage.of(reportOf(NOBODY, 1, 0));
+    assertTrue(
+        read instanceof PeerMessage.Report(PeerStatus status)
+            && status.release().format() == 1
+            && status.nodeId().equals(NOBODY.nodeId()),
+        read::toString);
   }
 
   @Test
@@ -233,47 +259,33 @@ final class PeerMessageTest {
   }
 
   @Test
-  void thePreferenceIsReportedAndIsNeutralForAnOlderVersion() throws MalformedBytesException {
+  void thePreferenceIsReported() throws MalformedBytesException {
     NodeCondition avoiding =
         Objects.requireNonNull(CONDITION.condition()).with(LeaderPreference.AVOID);
     PeerMessage report = new PeerMessage.Report(PeerStatuses.with(REPORT, avoiding));
-    byte[] bytes = report.toBytes();
-    assertEquals(report, PeerMessage.of(bytes));
-
-    assertConditionWithout(Long.BYTES + 3 * Integer.BYTES + "avoid".length(), bytes);
+    assertEquals(report, PeerMessage.of(report.toBytes()));
   }
 
   @Test
-  void anOlderVersionHasNoCommitAndItsQuotaAsItsLimit() throws MalformedBytesException {
+  void theLimitAndTheCommitAreReported() throws MalformedBytesException {
     NodeCondition newer =
         Objects.requireNonNull(CONDITION.condition()).withLimitAndCommit(2, "0123abcd");
     PeerMessage report = new PeerMessage.Report(PeerStatuses.with(REPORT, newer));
     assertEquals(report, PeerMessage.of(report.toBytes()));
-    assertConditionWithout(Long.BYTES + Integer.BYTES + newer.commit().length(), report.toBytes());
   }
 
   @Test
-  void theDelayIsReportedAndIsUnknownForAnOlderVersion() throws MalformedBytesException {
+  void theDelayIsReported() throws MalformedBytesException {
     NodeCondition slow = Objects.requireNonNull(CONDITION.condition()).withDelay(200);
     PeerMessage report = new PeerMessage.Report(PeerStatuses.with(REPORT, slow));
     assertEquals(report, PeerMessage.of(report.toBytes()));
-    assertConditionWithout(0, report.toBytes());
   }
 
   @Test
-  void theSettingsAreReportedAndAreUnknownForAnOlderVersion() throws MalformedBytesException {
+  void theSettingsAreReported() throws MalformedBytesException {
     NodeCondition set =
         Objects.requireNonNull(CONDITION.condition()).withSettings(Map.of("a", "b"));
     PeerMessage report = new PeerMessage.Report(PeerStatuses.with(REPORT, set));
     assertEquals(report, PeerMessage.of(report.toBytes()));
-    assertConditionWithout(3 * Integer.BYTES + 2, report.toBytes());
-  }
-
-  private static void assertConditionWithout(int beforeTime, byte[] bytes)
-      throws MalformedBytesException {
-    int missing = beforeTime + 2 * Long.BYTES + FLAG_BYTES;
-    ByteBuffer older = ByteBuffer.wrap(Arrays.copyOf(bytes, bytes.length - missing));
-    older.putInt(2, older.getInt(2) - missing);
-    assertEquals(new PeerMessage.Report(CONDITION), PeerMessage.of(older.array()));
   }
 }

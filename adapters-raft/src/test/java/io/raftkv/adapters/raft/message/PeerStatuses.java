@@ -5,6 +5,7 @@ import io.raftkv.adapters.raft.member.Incarnation;
 import io.raftkv.adapters.raft.member.Release;
 import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.clock.StoreClock;
+import io.raftkv.domain.OldestRelease;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +30,7 @@ public final class PeerStatuses {
       long committed) {
     return new PeerStatus(
         name,
-        new Release("1", 9),
+        new Release(OldestRelease.VERSION, OldestRelease.FORMAT),
         cluster,
         Incarnation.initial(cluster),
         true,

@@ -119,8 +119,7 @@ final class EtcdProbeTest {
                 new ConnectionLimit(8, 0, System::nanoTime),
                 hasTls ? security : null,
                 threads,
-                (_, _) -> {},
-                mock())) {
+                (_, _) -> {})) {
       assertEquals(Answer.NO, probe.ask(address, CLUSTER));
     }
   }

@@ -15,7 +15,6 @@ import io.raftkv.adapters.raft.log.LogPosition;
 import io.raftkv.adapters.raft.log.StoredEntries;
 import io.raftkv.adapters.raft.message.PeerMessage;
 import io.raftkv.adapters.raft.options.TestMemory;
-import io.raftkv.adapters.raft.peer.legacy.LegacyGrpcProtocol;
 import io.raftkv.adapters.raft.rpc.PeerGroups;
 import io.raftkv.adapters.raft.rpc.PeerHandler;
 import io.raftkv.adapters.raft.rpc.PeerUnreachableException;
@@ -33,21 +32,11 @@ import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
-import org.apache.ratis.proto.grpc.AdminProtocolServiceGrpc;
-import org.apache.ratis.proto.grpc.RaftClientProtocolServiceGrpc;
-import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.thirdparty.io.grpc.CallOptions;
-import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
-import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
-import org.apache.ratis.thirdparty.io.grpc.Status;
-import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
-import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
-import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -62,7 +51,6 @@ final class PeerEndpointTest {
   private final PeerGroups groups = new PeerGroups(TestMemory.AMPLE);
   private final RaftServer ratis = mock(RaftServer.class);
   private volatile boolean isClosed;
-  private ManagedChannel channel;
 
   PeerEndpointTest() throws IOException {
     groups.add("", new Echo());
@@ -81,7 +69,6 @@ final class PeerEndpointTest {
         mock(),
         _ -> {});
     nodes.serve(groups, null);
-    channel = NettyChannelBuilder.forTarget(nodes.address()).usePlaintext().build();
   }
 
   private class Echo implements PeerHandler {
@@ -91,11 +78,12 @@ final class PeerEndpointTest {
     }
 
     @Override
-    public InputStream snapshot(PeerMessage.FetchSnapshot request) throws IOException {
+    public InputStream transfer(PeerMessage.TransferSnapshot transfer) throws IOException {
+      PeerMessage.FetchSnapshot request = transfer.fetch();
       if (request.withHistory() && request.leastIndex() == HAS_HISTORY) {
         return new ByteArrayInputStream(new byte[] {1, 2, 3});
       }
-      if (request.leastIndex() == 0 || request.withHistory()) {
+      if (request.leastIndex() == 0) {
         throw new IOException("there is none");
       }
       return new InputStream() {
@@ -138,29 +126,15 @@ final class PeerEndpointTest {
   @Test
   void senderClosesASnapshotThatIsNotReadToItsEnd() throws Exception {
     PeerCalls calls = nodes.calls(null);
-    PeerMessage.FetchSnapshot request = new PeerMessage.FetchSnapshot(new UUID(1, 2), 1);
-    try (InputStream in = calls.snapshot(nodes.address(), request)) {
+    PeerMessage.FetchSnapshot request = new PeerMessage.FetchSnapshot(CLUSTER, 1, false);
+    try (InputStream in = calls.snapshot(nodes.address(), request, () -> true)) {
       assertEquals(7, in.read());
     }
     await(() -> isClosed);
   }
 
   @Test
-  void snapshotComesWithoutItsHistoryOnlyIfThatIsRefused() throws Exception {
-    PeerCalls calls = nodes.calls(null);
-    UUID cluster = new UUID(1, 2);
-    try (InputStream granted =
-            calls.snapshot(
-                nodes.address(), new PeerMessage.FetchSnapshot(cluster, HAS_HISTORY, true));
-        InputStream refused =
-            calls.snapshot(nodes.address(), new PeerMessage.FetchSnapshot(cluster, 1, true))) {
-      assertArrayEquals(new byte[] {1, 2, 3}, granted.readNBytes(4));
-      assertEquals(7, refused.read());
-    }
-  }
-
-  @Test
-  void snapshotComesAsBeforeIfAResumableTransferIsRefused() throws Exception {
+  void snapshotComesWithItsHistory() throws Exception {
     var request = new PeerMessage.FetchSnapshot(CLUSTER, HAS_HISTORY, true);
     try (InputStream in = nodes.calls(null).snapshot(nodes.address(), request, () -> true)) {
       assertArrayEquals(new byte[] {1, 2, 3}, in.readNBytes(4));
@@ -170,9 +144,11 @@ final class PeerEndpointTest {
   @Test
   void silentSenderOfASnapshotTimesOut() throws Exception {
     PeerCalls calls = nodes.calls(null);
-    PeerMessage.FetchSnapshot request = new PeerMessage.FetchSnapshot(new UUID(1, 2), HANGS);
+    var request =
+        new PeerMessage.TransferSnapshot(
+            new PeerMessage.FetchSnapshot(CLUSTER, HANGS, false), UUID.randomUUID(), 0);
     String address = nodes.address();
-    try (InputStream in = calls.snapshot(address, request, Duration.ofMillis(200))) {
+    try (InputStream in = calls.stream(address, request, Duration.ofMillis(200))) {
       assertEquals(
           address + " has sent nothing for 200 ms",
           assertThrows(IOException.class, in::read).getMessage());
@@ -182,50 +158,22 @@ final class PeerEndpointTest {
 
   @AfterEach
   void end() {
-    channel.shutdownNow();
     nodes.close();
-  }
-
-  private Status.Code call(String service, MethodDescriptor<?, ?> like) {
-    MethodDescriptor<byte[], byte[]> method =
-        LegacyGrpcProtocol.CALL.toBuilder()
-            .setFullMethodName(
-                MethodDescriptor.generateFullMethodName(service, like.getBareMethodName()))
-            .build();
-    return assertThrows(
-            StatusRuntimeException.class,
-            () -> ClientCalls.blockingUnaryCall(channel, method, CallOptions.DEFAULT, new byte[0]))
-        .getStatus()
-        .getCode();
-  }
-
-  @Test
-  void clientAndAdminProtocolsAreNotServed() {
-    assertEquals(
-        Status.Code.UNIMPLEMENTED,
-        call(
-            RaftClientProtocolServiceGrpc.SERVICE_NAME,
-            RaftClientProtocolServiceGrpc.getUnorderedMethod()));
-    assertEquals(
-        Status.Code.UNIMPLEMENTED,
-        call(
-            AdminProtocolServiceGrpc.SERVICE_NAME,
-            AdminProtocolServiceGrpc.getSetConfigurationMethod()));
   }
 
   /** Ratis asks every member for its vote, even a node that must not vote. */
   @Test
   void voteIsRefusedBeforeRatisSeesTheRequest() throws IOException {
     when(ratis.requestVote(any())).thenThrow(new IOException("Ratis was asked"));
-    assertEquals(Status.Code.FAILED_PRECONDITION, vote(CLUSTER, 5, 9));
-    assertEquals(Status.Code.INTERNAL, vote(CLUSTER, 5, 10));
-    assertEquals(Status.Code.INTERNAL, vote(CLUSTER, 6, 1));
+    assertVoteRefused("its log is too short", CLUSTER, 5, 9);
+    assertVoteRefused("Ratis was asked", CLUSTER, 5, 10);
+    assertVoteRefused("Ratis was asked", CLUSTER, 6, 1);
     verify(ratis, times(2)).requestVote(any());
   }
 
   @Test
   void messagesForUnknownGroupsAreRefused() throws Exception {
-    assertEquals(Status.Code.UNAVAILABLE, vote(new UUID(3, 4), 6, 1));
+    assertVoteRefused("this node takes no part in", new UUID(3, 4), 6, 1);
     PeerMessage asked = new PeerMessage.TermRequest(CLUSTER);
     CompletableFuture<PeerMessage> response =
         nodes.calls(null, "other").call(nodes.address(), asked, Duration.ofSeconds(10));
@@ -252,7 +200,7 @@ final class PeerEndpointTest {
         nodes.calls(null, "other").call(nodes.address(), asked, timeout).join());
   }
 
-  private Status.Code vote(UUID cluster, long term, long index) {
+  private void assertVoteRefused(String reason, UUID cluster, long term, long index) {
     RequestVoteRequestProto request =
         RequestVoteRequestProto.newBuilder()
             .setServerRequest(
@@ -263,11 +211,10 @@ final class PeerEndpointTest {
                             .setId(RaftGroupId.valueOf(cluster).toByteString())))
             .setCandidateLastEntry(TermIndexProto.newBuilder().setTerm(term).setIndex(index))
             .build();
-    return assertThrows(
-            StatusRuntimeException.class,
-            () -> RaftServerProtocolServiceGrpc.newBlockingStub(channel).requestVote(request))
-        .getStatus()
-        .getCode();
+    var reply =
+        nodes.connections(null).to(nodes.address()).requestVote(request, Duration.ofSeconds(10));
+    String refusal = assertThrows(CompletionException.class, reply::join).toString();
+    assertTrue(refusal.contains(reason), refusal);
   }
 
   @Test
@@ -276,11 +223,10 @@ final class PeerEndpointTest {
     PeerMessage asked = new PeerMessage.TermRequest(new UUID(1, 2));
     String address = nodes.address();
     assertEquals(asked, calls.call(address, asked, Duration.ofSeconds(10)).join());
-    try (InputStream none =
-        calls.snapshot(address, new PeerMessage.FetchSnapshot(new UUID(1, 2), 0))) {
-      assertEquals(
-          "the node at " + address + " refused: there is none",
-          assertThrows(IOException.class, none::read).getMessage());
-    }
+    var missing = new PeerMessage.FetchSnapshot(CLUSTER, 0, false);
+    assertEquals(
+        "the node at " + address + " refused: there is none",
+        assertThrows(IOException.class, () -> calls.snapshot(address, missing, () -> true))
+            .getMessage());
   }
 }

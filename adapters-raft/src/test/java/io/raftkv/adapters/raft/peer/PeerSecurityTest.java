@@ -4,15 +4,20 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
 
+import io.raftkv.adapters.raft.link.ConnectionSecurity;
+import io.raftkv.adapters.raft.link.PeerListener;
+import io.raftkv.adapters.raft.link.PeerThreads;
 import io.raftkv.adapters.raft.log.LogPosition;
 import io.raftkv.adapters.raft.message.PeerMessage;
 import io.raftkv.adapters.raft.options.PeerTls;
-import io.raftkv.adapters.raft.peer.legacy.LegacyGrpcChannel;
-import io.raftkv.adapters.raft.peer.legacy.LegacyGrpcChannels;
 import io.raftkv.adapters.raft.rpc.PeerHandler;
 import io.raftkv.adapters.raft.rpc.PeerSecurity;
 import io.raftkv.adapters.raft.rpc.PeerUnreachableException;
+import io.raftkv.application.admission.ConnectionLimit;
 import io.raftkv.testkit.tls.CertificateSpec;
 import io.raftkv.testkit.tls.TestCa;
 import io.raftkv.testkit.tls.TestIdentity;
@@ -20,21 +25,18 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSocket;
-import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
-import org.apache.ratis.thirdparty.io.grpc.Server;
-import org.apache.ratis.thirdparty.io.grpc.netty.GrpcSslContexts;
-import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.ClientAuth;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
+import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -67,7 +69,7 @@ final class PeerSecurityTest {
     }
 
     @Override
-    public InputStream snapshot(PeerMessage.FetchSnapshot request) throws IOException {
+    public InputStream transfer(PeerMessage.TransferSnapshot request) throws IOException {
       throw new IOException("there is none");
     }
 
@@ -140,21 +142,6 @@ final class PeerSecurityTest {
   }
 
   @Test
-  void aPortThatAllowsPlainServesTheGrpcOfEarlierVersions() throws IOException {
-    serve(BOTH);
-    for (PeerSecurity as : new PeerSecurity[] {SECURITY, null}) {
-      try (LegacyGrpcChannels grpc = new LegacyGrpcChannels(as)) {
-        byte[] response =
-            new LegacyGrpcChannel(nodes.address(), grpc)
-                .sendRequest("", QUESTION.toBytes(), TIMEOUT)
-                .join();
-        assertArrayEquals(QUESTION.toBytes(), response);
-      }
-      assertEquals(as == null ? 1 : 0, nodes.plainAccepted());
-    }
-  }
-
-  @Test
   void aNodeThatAllowsPlainCallsAllNodes() throws IOException {
     assertEquals(QUESTION, ask("127.0.0.1", BOTH));
     serve(null);
@@ -223,25 +210,27 @@ final class PeerSecurityTest {
 
   /** Shows that the test above proves something: by default a session is resumed. */
   @Test
-  void nettyResumesSessionsByDefault() throws IOException {
+  void theJdkResumesSessionsByDefault() throws Exception {
     SwitchedTrust trust = new SwitchedTrust(AUTHORITY.trust());
-    Server server =
-        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-            .addService(new RaftServerProtocolServiceGrpc.RaftServerProtocolServiceImplBase() {})
-            .sslContext(
-                GrpcSslContexts.configure(SslContextBuilder.forServer(NODE.keys()), SslProvider.JDK)
-                    .trustManager(trust)
-                    .clientAuth(ClientAuth.REQUIRE)
-                    .build())
-            .build()
-            .start();
-    try {
+    SSLContext usual = SSLContext.getInstance("TLSv1.3");
+    usual.init(new KeyManager[] {NODE.keys()}, new TrustManager[] {trust}, null);
+    ConnectionSecurity resuming = mock();
+    when(resuming.fromNode(any()))
+        .thenAnswer(
+            _ -> {
+              SSLEngine engine = usual.createSSLEngine();
+              engine.setUseClientMode(false);
+              engine.setNeedClientAuth(true);
+              return engine;
+            });
+    InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    ConnectionLimit limit = new ConnectionLimit(8, 0, System::nanoTime);
+    try (PeerThreads threads = new PeerThreads();
+        PeerListener port = PeerListener.open(anyPort, limit, resuming, threads, (_, _) -> {})) {
       SSLContext node = AUTHORITY.context(NODE);
-      connect(node, "TLSv1.3", server.getPort());
+      connect(node, "TLSv1.3", port.number());
       trust.trustNobody();
-      connect(node, "TLSv1.3", server.getPort());
-    } finally {
-      server.shutdownNow();
+      connect(node, "TLSv1.3", port.number());
     }
   }
 
@@ -249,14 +238,14 @@ final class PeerSecurityTest {
     connect(as, protocol, nodes.port());
   }
 
-  /** Does the TLS handshake, and reads the first byte of the server's HTTP/2. */
+  /** Begins as a node does, does the TLS handshake, and reads the first byte of the greeting. */
   private static void connect(SSLContext as, String protocol, int port) throws IOException {
-    try (SSLSocket socket = (SSLSocket) as.getSocketFactory().createSocket("127.0.0.1", port)) {
+    try (Socket plain = new Socket("127.0.0.1", port);
+        SSLSocket socket =
+            (SSLSocket) as.getSocketFactory().createSocket(plain, "127.0.0.1", port, true)) {
+      plain.getOutputStream().write("RKVLINK1".getBytes(StandardCharsets.US_ASCII));
       socket.setSoTimeout((int) TIMEOUT.toMillis());
-      SSLParameters parameters = socket.getSSLParameters();
-      parameters.setApplicationProtocols(new String[] {"h2"});
-      parameters.setProtocols(new String[] {protocol});
-      socket.setSSLParameters(parameters);
+      socket.setEnabledProtocols(new String[] {protocol});
       if (socket.getInputStream().read() < 0) {
         throw new IOException("closed before anything was said");
       }

@@ -45,25 +45,25 @@ final class SwitchedTrust extends X509ExtendedTrustManager {
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
       throws CertificateException {
-    throw new CertificateException("Netty uses engines");
+    throw new CertificateException("nodes use engines");
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
       throws CertificateException {
-    throw new CertificateException("Netty uses engines");
+    throw new CertificateException("nodes use engines");
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
-    throw new CertificateException("Netty uses engines");
+    throw new CertificateException("nodes use engines");
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
-    throw new CertificateException("Netty uses engines");
+    throw new CertificateException("nodes use engines");
   }
 
   @Override

@@ -9,9 +9,7 @@ import static org.mockito.Mockito.when;
 import io.raftkv.adapters.raft.group.CurrentReplica;
 import io.raftkv.adapters.raft.group.GroupContexts;
 import io.raftkv.adapters.raft.group.ServingState;
-import io.raftkv.adapters.raft.member.Incarnation;
 import io.raftkv.adapters.raft.member.LocalIdentity;
-import io.raftkv.adapters.raft.member.Member;
 import io.raftkv.adapters.raft.message.PeerMessage;
 import io.raftkv.adapters.raft.peer.PeerCalls;
 import io.raftkv.adapters.raft.replica.Members;
@@ -33,51 +31,32 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class LeaseRenewalForwarderTest {
   private static final UUID CLUSTER = new UUID(1, 1);
-  private static final Incarnation INCARNATION = new Incarnation(new UUID(2, 2), 1);
-  private static final Member MEMBER = Member.create("n1", CLUSTER, INCARNATION);
   private static final Request RENEWAL = new Request(Long.MAX_VALUE, List.of(7L), List.of());
 
-  private static Member.Peer peer(int format) {
-    return new Member.Peer(INCARNATION, format);
-  }
-
-  /**
-   * A version without leases cannot read the request, and the call fails.
-   *
-   * @param format the newest format that the leader can read; 0 if it is not known yet
-   */
-  @ParameterizedTest
-  @CsvSource({"0, NO_LEADER", "1, UPGRADING", "2, NO_LEADER"})
-  void refusalForASilentLeaderDependsOnItsVersion(int format, Refusal why) {
+  @Test
+  void aSilentLeaderCountsAsNoLeader() {
     assertEquals(
-        new Response.Refused(why),
-        node(format, CompletableFuture.failedFuture(new IOException("unknown message")))
-            .send(RENEWAL)
-            .join());
+        new Response.Refused(Refusal.NO_LEADER),
+        node(CompletableFuture.failedFuture(new IOException("timed out"))).send(RENEWAL).join());
   }
 
   @Test
-  void theLeadersRevisionFollowsTheTimesUnlessTheLeaderIsOlder() {
+  void theLeadersRevisionFollowsTheTimes() {
     Response response = new Response.Remaining(List.of(1_000L), 42);
-    LeaseRenewalForwarder leader = node(2, new CompletableFuture<>());
+    LeaseRenewalForwarder leader = node(new CompletableFuture<>());
     var _ = leader.over(_ -> CompletableFuture.completedFuture(response));
     assertEquals(new PeerMessage.LeasesRemain(List.of(1_000L, 42L)), leader.handle(RENEWAL).join());
-    assertEquals(response, node(2, leader.handle(RENEWAL)).send(RENEWAL).join());
-
-    PeerMessage older = new PeerMessage.LeasesRemain(List.of(1_000L));
-    assertEquals(
-        new Response.Remaining(List.of(1_000L)),
-        node(2, CompletableFuture.completedFuture(older)).send(RENEWAL).join());
+    assertEquals(response, node(leader.handle(RENEWAL)).send(RENEWAL).join());
   }
 
   /** A follower repeats a request that finds no leader, until its timeout. */
   @ParameterizedTest
   @CsvSource({"NOT_PRIMARY, NOT_PRIMARY", "NO_LEADER, NO_LEADER", "SHUTTING_DOWN, NO_LEADER"})
   void aFollowerLearnsThatItsClusterIsNoPrimary(Refusal atLeader, Refusal atFollower) {
-    LeaseRenewalForwarder leader = node(2, new CompletableFuture<>());
+    LeaseRenewalForwarder leader = node(new CompletableFuture<>());
     var _ = leader.over(_ -> CompletableFuture.completedFuture(new Response.Refused(atLeader)));
     assertEquals(
-        new Response.Refused(atFollower), node(2, leader.handle(RENEWAL)).send(RENEWAL).join());
+        new Response.Refused(atFollower), node(leader.handle(RENEWAL)).send(RENEWAL).join());
   }
 
   @Test
@@ -100,11 +79,11 @@ final class LeaseRenewalForwarderTest {
     return new ReplicaInfo(true, true, "leader", "n1", term, 1, 1, term, 0, Members.NONE);
   }
 
-  /** Returns a node whose peer has this format, and gives this response. */
-  private static LeaseRenewalForwarder node(int format, CompletableFuture<PeerMessage> response) {
+  /** Returns a node whose leader gives this response. */
+  private static LeaseRenewalForwarder node(CompletableFuture<PeerMessage> response) {
     LocalIdentity identity = mock();
     when(identity.clusterId()).thenReturn(CLUSTER);
-    when(identity.member()).thenReturn(format == 0 ? MEMBER : MEMBER.withPeer("n2", peer(format)));
+
     CurrentReplica current = mock();
     Members members = new Members(Map.of("n1", "a1", "n2", "a2"), Map.of(), 0);
     when(current.info())

@@ -11,6 +11,7 @@ import static org.mockito.Mockito.times;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
+import io.raftkv.adapters.raft.rpc.ReplicaEndpoint;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.hash.StateDigest;
@@ -23,7 +24,6 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
-import org.apache.ratis.grpc.server.GroupsService;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
@@ -98,7 +98,7 @@ final class ReplicaClosingTest extends ReplicaTestCase {
         SyncedFiles.OPENED,
         (file, _, _) ->
             ((Path) file).endsWith("raft-meta.tmp") && writes.complete(true) && mayWrite.join());
-    GroupsService.Replica endpoint = endpoint();
+    ReplicaEndpoint endpoint = endpoint();
     Thread.ofPlatform()
         .daemon()
         .start(new FutureTask<>(() -> endpoint.appendEntriesAsync(append(7).build())));

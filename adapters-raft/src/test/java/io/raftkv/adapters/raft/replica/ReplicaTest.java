@@ -19,6 +19,7 @@ import io.raftkv.adapters.raft.options.TestMemory;
 import io.raftkv.adapters.raft.peer.PeerChannels;
 import io.raftkv.adapters.raft.rpc.PeerChannel;
 import io.raftkv.adapters.raft.rpc.PeerGroups;
+import io.raftkv.adapters.raft.rpc.ReplicaEndpoint;
 import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.application.port.log.SnapshotStore;
 import io.raftkv.domain.command.CommandBatch;
@@ -33,7 +34,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -44,7 +44,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import org.apache.ratis.grpc.server.GroupsService;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -174,8 +173,8 @@ final class ReplicaTest {
     network.execute(() -> callback.accept(reply.build(), null));
   }
 
-  private GroupsService.Replica endpoint() {
-    return Objects.requireNonNull(groups.replica(group));
+  private ReplicaEndpoint endpoint() {
+    return new ReplicaEndpoint(groups, group);
   }
 
   private RaftRpcRequestProto.Builder header() {

@@ -12,6 +12,7 @@ import io.raftkv.adapters.raft.options.TestMemory;
 import io.raftkv.adapters.raft.peer.PeerChannels;
 import io.raftkv.adapters.raft.rpc.PeerChannel;
 import io.raftkv.adapters.raft.rpc.PeerGroups;
+import io.raftkv.adapters.raft.rpc.ReplicaEndpoint;
 import io.raftkv.application.port.log.BatchCodec;
 import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.testkit.keys.InvertingCipher;
@@ -25,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
-import org.apache.ratis.grpc.server.GroupsService;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -103,8 +103,8 @@ abstract class ReplicaTestCase {
         MEMBERS);
   }
 
-  GroupsService.Replica endpoint() {
-    return Objects.requireNonNull(groups.replica(group));
+  ReplicaEndpoint endpoint() {
+    return new ReplicaEndpoint(groups, group);
   }
 
   RaftRpcRequestProto.Builder header() {

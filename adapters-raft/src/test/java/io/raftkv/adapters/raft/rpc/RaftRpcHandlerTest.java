@@ -14,10 +14,9 @@ import static org.mockito.Mockito.withSettings;
 import io.raftkv.adapters.raft.link.Frame;
 import io.raftkv.adapters.raft.log.StoredEntries;
 import io.raftkv.adapters.raft.message.MessageKinds;
+import io.raftkv.adapters.raft.message.OlderReleaseException;
 import io.raftkv.adapters.raft.options.TestMemory;
 import io.raftkv.adapters.raft.peer.PeerPair;
-import io.raftkv.adapters.raft.peer.legacy.LegacyGrpcChannel;
-import io.raftkv.adapters.raft.peer.legacy.LegacyGrpcChannels;
 import io.raftkv.testkit.keys.InvertingCipher;
 import java.io.IOException;
 import java.time.Duration;
@@ -58,8 +57,6 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Raft's messages reach the replica of their group in an order that it can bear, and its responses
@@ -72,7 +69,6 @@ final class RaftRpcHandlerTest {
   private static final long ENTRY = 7;
 
   private final PeerPair nodes = new PeerPair();
-  private final LegacyGrpcChannels grpc = new LegacyGrpcChannels(null);
   private final PeerGroups groups = new PeerGroups(TestMemory.AMPLE);
   private final RaftServer server = mock(RaftServer.class);
   private final AtomicLong callIds = new AtomicLong();
@@ -86,11 +82,6 @@ final class RaftRpcHandlerTest {
   private final AtomicInteger mostAtOnce = new AtomicInteger();
   private final List<String> violations = new CopyOnWriteArrayList<>();
   private volatile CountDownLatch firstMayGoOn = new CountDownLatch(0);
-
-  enum Transport {
-    FRAMES,
-    GRPC
-  }
 
   @BeforeEach
   void open() throws IOException {
@@ -136,7 +127,6 @@ final class RaftRpcHandlerTest {
   @AfterEach
   void close() {
     firstMayGoOn.countDown();
-    grpc.close();
     nodes.close();
   }
 
@@ -160,10 +150,8 @@ final class RaftRpcHandlerTest {
         .build();
   }
 
-  private PeerChannel connect(Transport transport) {
-    return transport == Transport.GRPC
-        ? new LegacyGrpcChannel(nodes.address(), grpc)
-        : nodes.connections(null).to(nodes.address());
+  private PeerChannel connect() {
+    return nodes.connections(null).to(nodes.address());
   }
 
   private RaftRpcRequestProto.Builder header() {
@@ -209,16 +197,16 @@ final class RaftRpcHandlerTest {
     }
   }
 
-  private CompletableFuture<?> beginAppendThatHangs(Transport transport) {
+  private CompletableFuture<?> beginAppendThatHangs() {
     firstMayGoOn = new CountDownLatch(1);
-    CompletableFuture<?> first = append(connect(transport), true);
+    CompletableFuture<?> first = append(connect(), true);
     await(() -> calls.get() == 1);
     return first;
   }
 
   private void assertOneAfterTheOther(CompletableFuture<?> first, CompletableFuture<?> second)
       throws Exception {
-    GuardedReplica replica = (GuardedReplica) Objects.requireNonNull(groups.replica(GROUP));
+    GuardedReplica replica = Objects.requireNonNull(groups.guarded(GROUP));
     await(() -> replica.hasQueuedMessages() || second.isDone());
     firstMayGoOn.countDown();
     first.get(SECONDS, TimeUnit.SECONDS);
@@ -228,20 +216,16 @@ final class RaftRpcHandlerTest {
   }
 
   /** Two nodes take themselves for the leader for a moment, for example after one was paused. */
-  @ParameterizedTest
-  @EnumSource
-  void appendsOfTwoLeadersComeOneAfterTheOther(Transport transport) throws Exception {
-    assertOneAfterTheOther(
-        beginAppendThatHangs(transport), append(connect(Transport.FRAMES), true));
+  @Test
+  void appendsOfTwoLeadersComeOneAfterTheOther() throws Exception {
+    assertOneAfterTheOther(beginAppendThatHangs(), append(connect(), true));
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void aVoteWaitsForTheEndOfAnAppend(Transport transport) throws Exception {
+  @Test
+  void aVoteWaitsForTheEndOfAnAppend() throws Exception {
     var vote = RequestVoteRequestProto.newBuilder().setServerRequest(header()).build();
     assertOneAfterTheOther(
-        beginAppendThatHangs(transport),
-        connect(transport).requestVote(vote, Duration.ofSeconds(SECONDS)));
+        beginAppendThatHangs(), connect().requestVote(vote, Duration.ofSeconds(SECONDS)));
   }
 
   private CompletableFuture<AppendEntriesReplyProto> repeatUnflushedEntry(PeerChannel channel) {
@@ -252,11 +236,9 @@ final class RaftRpcHandlerTest {
     return repeated;
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void aRepeatedEntryIsConfirmedOnceItIsOnDiskAndHeartbeatsPass(Transport transport)
-      throws Exception {
-    PeerChannel channel = connect(transport);
+  @Test
+  void aRepeatedEntryIsConfirmedOnceItIsOnDiskAndHeartbeatsPass() throws Exception {
+    PeerChannel channel = connect();
     var repeated = repeatUnflushedEntry(channel);
     assertEquals(-1, append(channel, false).get(SECONDS, TimeUnit.SECONDS).getMatchIndex());
     assertFalse(repeated.isDone());
@@ -267,10 +249,9 @@ final class RaftRpcHandlerTest {
     assertEquals(ENTRY, reply.getMatchIndex());
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void theFlushOfALaterLeadersEntryConfirmsNothing(Transport transport) throws Exception {
-    var repeated = repeatUnflushedEntry(connect(transport));
+  @Test
+  void theFlushOfALaterLeadersEntryConfirmsNothing() throws Exception {
+    var repeated = repeatUnflushedEntry(connect());
     term.incrementAndGet();
     flushIndex.set(ENTRY);
     AppendEntriesReplyProto reply = repeated.get(SECONDS, TimeUnit.SECONDS);
@@ -278,11 +259,9 @@ final class RaftRpcHandlerTest {
     assertEquals(TERM + 1, reply.getTerm());
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void aResponseThatBreaksARuleStopsTheNodeInsteadOfLeavingIt(Transport transport)
-      throws Exception {
-    PeerChannel channel = connect(transport);
+  @Test
+  void aResponseThatBreaksARuleStopsTheNodeInsteadOfLeavingIt() throws Exception {
+    PeerChannel channel = connect();
     append(channel, true, "n1").get(SECONDS, TimeUnit.SECONDS);
     var second = append(channel, true, "n2");
     assertThrows(ExecutionException.class, () -> second.get(SECONDS, TimeUnit.SECONDS));
@@ -290,10 +269,9 @@ final class RaftRpcHandlerTest {
         List.of("it has broken a rule of Raft: it followed both n1 and n2 in term 2"), violations);
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void aReplicaThatClosesEndsTheWait(Transport transport) {
-    var repeated = repeatUnflushedEntry(connect(transport));
+  @Test
+  void aReplicaThatClosesEndsTheWait() {
+    var repeated = repeatUnflushedEntry(connect());
     groups.close(server);
     assertThrows(ExecutionException.class, () -> repeated.get(SECONDS, TimeUnit.SECONDS));
   }
@@ -306,7 +284,7 @@ final class RaftRpcHandlerTest {
     var data =
         StateMachineLogEntryProto.newBuilder()
             .setLogData(ByteString.copyFrom(new byte[ApplyBacklog.USEFUL_BYTES / 3]));
-    return ((GuardedReplica) Objects.requireNonNull(groups.replica(group)))
+    return Objects.requireNonNull(groups.guarded(group))
         .appendEntriesAsync(
             AppendEntriesRequestProto.newBuilder()
                 .setServerRequest(header().setRequestorId(ByteString.copyFromUtf8("n1")))
@@ -338,7 +316,7 @@ final class RaftRpcHandlerTest {
 
     assertEquals(3, calls.get());
     assertFalse(responses.getLast().isDone(), "the leader would repeat the entry at once");
-    var heartbeat = append(connect(Transport.FRAMES), false);
+    var heartbeat = append(connect(), false);
     assertEquals(AppendResult.SUCCESS, heartbeat.get(SECONDS, TimeUnit.SECONDS).getResult());
 
     appliedIndex.set(3);
@@ -378,6 +356,23 @@ final class RaftRpcHandlerTest {
 
     verify(server, never()).requestVote(any());
     verify(server).startLeaderElection(handover);
+  }
+
+  @Test
+  void aNodeOfAnOlderReleaseDoesNotReachTheReplica() throws Exception {
+    OlderReleaseException why = mock();
+    when(why.getMessage()).thenReturn("too old");
+    groups.releases().refuse("n1", why);
+    var vote = RequestVoteRequestProto.newBuilder().setServerRequest(header()).build();
+    for (var reply :
+        List.of(
+            append(connect(), true), connect().requestVote(vote, Duration.ofSeconds(SECONDS)))) {
+      String refusal =
+          assertThrows(ExecutionException.class, () -> reply.get(SECONDS, TimeUnit.SECONDS))
+              .toString();
+      assertTrue(refusal.endsWith("too old"), refusal);
+    }
+    assertEquals(0, calls.get());
   }
 
   private static Frame frame(byte kind, byte[] payload) {

@@ -3,7 +3,7 @@ package io.raftkv.adapters.storage.codec;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.raftkv.domain.BatchFormat;
+import io.raftkv.domain.OldestRelease;
 import io.raftkv.domain.access.AuthRevision;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.Scope;
@@ -109,11 +109,7 @@ final class ShardCodecTest {
     ByteBuffer bytes = ByteBuffer.allocate(BatchEncoder.size(batch));
     BatchEncoder.encode(batch, bytes);
     assertEquals(0, bytes.remaining());
-    boolean isFifth =
-        step instanceof Command.ShardOp(ShardCommand inner)
-            && List.of("Renumber", "Cancel", "Append", "AmendAuthState")
-                .contains(inner.getClass().getSimpleName());
-    assertEquals(isFifth ? BatchFormat.FIFTH : BatchFormat.FOURTH, bytes.get(0));
+    assertEquals(OldestRelease.FORMAT, bytes.get(0));
     assertEquals(batch, BatchDecoder.decode(bytes.flip()));
     for (int length = 0; length < bytes.limit(); length++) {
       ByteBuffer beginning = bytes.slice(0, length);
@@ -122,12 +118,12 @@ final class ShardCodecTest {
   }
 
   @Test
-  void theStepThatKeepsExpiredKeysNeedsTheFifthFormat() throws Exception {
+  void theStepThatKeepsExpiredKeysSurvivesItsEncoding() throws Exception {
     CommandBatch batch =
         new CommandBatch(8, List.of(new Command.ShardOp(new ShardCommand.KeepExpired())));
     ByteBuffer bytes = ByteBuffer.allocate(BatchEncoder.size(batch));
     BatchEncoder.encode(batch, bytes);
-    assertEquals(BatchFormat.FIFTH, bytes.get(0));
+
     assertEquals(batch, BatchDecoder.decode(bytes.flip()));
   }
 

@@ -274,7 +274,6 @@ final class StandbyFormatsTest {
 
     assertEquals(labeled, codec.decodeBatch(kept("../batch-12/changes-5")));
     assertEquals(kept("../batch-12/changes-5"), ByteBuffer.wrap(codec.encode(labeled)));
-    assertEquals(plain, labeled.withoutLabels());
   }
 
   /** Returns a piece with the first two keys of {@link #changes}. */

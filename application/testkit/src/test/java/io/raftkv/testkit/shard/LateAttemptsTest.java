@@ -1,7 +1,6 @@
 package io.raftkv.testkit.shard;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -230,39 +229,6 @@ final class LateAttemptsTest extends ShardsTestCase {
     }
     groups.first().store().put(set("b"), new RequestId("c", 2)).join(); // as a standalone server
     assertEquals(List.of(1L, 1L, 0L, 0L), versions());
-  }
-
-  @Test
-  void withAnOldNodeWritesGoOnWithoutFences() throws InterruptedException {
-    groups.fail(
-        0,
-        batch ->
-            switch (batch.commands().getFirst()) {
-              case Command.ShardOp(ShardCommand.RequireFences _) ->
-                  new AppendReply.Refused(Refusal.UPGRADING);
-              case Command.Idempotent once when once.fence() != null ->
-                  new AppendReply.Refused(Refusal.UPGRADING);
-              default -> null;
-            });
-    long shard = split(range("b", "c"));
-    split(range("c", "e"));
-    // All replicas of this shard are new, so its log would take a format that the old node lacks.
-    AtomicInteger fenced = new AtomicInteger();
-    groups.fail(
-        shard,
-        batch -> {
-          if (batch.commands().getFirst() instanceof Command.Idempotent once
-              && once.fence() != null) {
-            fenced.incrementAndGet();
-          }
-          return null;
-        });
-    assertInstanceOf(WriteReply.Applied.class, store().put(set("a"), ID).join());
-    assertInstanceOf(WriteReply.Applied.class, store().put(set("b"), new RequestId("c", 2)).join());
-    RangeDeletionReply deleted = store().deleteRange(EVERYTHING, new RequestId("c", 3)).join();
-    assertEquals(2, assertInstanceOf(RangeDeletionReply.Done.class, deleted).keys());
-    assertFalse(state(shard).ownership().requiresFences());
-    assertEquals(0, fenced.get());
   }
 
   /**

@@ -318,34 +318,8 @@ final class ShardTransfersTest extends ShardsTestCase {
     assertEquals(Shard.Stage.SERVING, groups.map().live().getFirst().stage());
   }
 
-  private void keepAnOldNode() {
-    groups.fail(
-        0,
-        batch ->
-            has(batch, ShardCommand.KeepExpired.class) || has(batch, ShardCommand.Renumber.class)
-                ? new AppendReply.Refused(Refusal.UPGRADING)
-                : null);
-  }
-
   @Test
-  void withAnOldNodeNoTransferOvertakesAnother() throws InterruptedException {
-    keepAnOldNode();
-    List<Long> ids = List.of(split(range("m", "n")), split(range("x", "y")));
-    List<Runnable> transfers = new ArrayList<>();
-    for (long id : ids) { // one by one, because transfers of the same age fall due in any order
-      step(new ShardCommand.Merge(id, 0));
-      transfers.addAll(tasks(1));
-    }
-    long epoch = state(0).ownership().epoch();
-    transfers.getLast().run(); // another node may be running the first one
-    assertEquals(epoch, state(0).ownership().epoch());
-    transfers.getFirst().run();
-    finish(0);
-  }
-
-  @Test
-  void withAnOldNodeALostResponseToTheLastStepCostsNoNewCopy() {
-    keepAnOldNode();
+  void aLostResponseToTheLastStepCostsNoNewCopy() {
     long id = add(range("m", "n"));
     AtomicBoolean isLost = new AtomicBoolean();
     groups.fail(

@@ -57,7 +57,6 @@ final class ShardWatchesTest extends ShardsTestCase {
   private final AtomicInteger responsesToLose = new AtomicInteger();
   private final AtomicLong fetchedBytes = new AtomicLong();
   private final Queue<ShardRequest.Body> requests = new ConcurrentLinkedQueue<>();
-  private volatile boolean isOlderNode;
   private volatile String deadAddress = "";
   private final InMemoryGroups remote = new InMemoryGroups(groups, this::withFaults);
 
@@ -65,14 +64,9 @@ final class ShardWatchesTest extends ShardsTestCase {
     ShardResponse lost = new ShardResponse.NoResponse(true, "by the test");
     return (address, request, deadline) -> {
       requests.add(request.body());
-      ShardRequest sent =
-          isOlderNode && request.body() instanceof FeedRequest.Open open
-              ? new ShardRequest(
-                  request.shard(),
-                  new FeedRequest.Open(open.watch(), open.query(), open.needsAll(), false))
-              : request;
+
       return network
-          .send(address, sent, deadline)
+          .send(address, request, deadline)
           .thenApply(
               reply -> {
                 long bytes = valueBytes(reply);
@@ -432,15 +426,13 @@ final class ShardWatchesTest extends ShardsTestCase {
         .toList();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aLargeRevisionKeepsItsPositionsAndReachesAnOlderNodeWhole(boolean isOlder) throws Exception {
+  @Test
+  void aLargeRevisionKeepsItsPositions() throws Exception {
     var _ = split();
-    isOlderNode = isOlder;
     ShardWatcher watcher = new ShardWatcher(range("m/1", "m/9"));
     deleteManyKeys(() -> watcher.begin(remote));
     assertEquals(2_000, watcher.await(2_000).size());
-    assertEquals(isOlder ? 1 : 2, parts(watcher).size());
+    assertEquals(2, parts(watcher).size());
     assertEquals(
         IntStream.range(1_000, 3_000).boxed().toList(),
         parts(watcher).stream().flatMap(part -> part.positions().stream()).toList());

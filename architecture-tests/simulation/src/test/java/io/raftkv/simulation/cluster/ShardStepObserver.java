@@ -10,6 +10,7 @@ import io.raftkv.simulation.engine.RareEvent;
 import io.raftkv.simulation.engine.Simulator;
 import io.raftkv.simulation.log.CommitObserver;
 import io.raftkv.simulation.model.Descriptions;
+import io.raftkv.simulation.model.LogReader;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -41,7 +42,7 @@ public final class ShardStepObserver implements CommitObserver {
   @Override
   public void committed(long group, LogEntry entry, List<Outcome> outcomes) {
     for (int i = 0; i < outcomes.size(); i++) {
-      switch (entry.batch().commands().get(i).withoutLabels()) {
+      switch (LogReader.withoutLabel(entry.batch().commands().get(i))) {
         case Command.ShardOp(ShardCommand step) -> note(group, step, outcomes.get(i));
         case Command.TwoPhaseOp(TwoPhaseCommand step) -> note(group, step, outcomes.get(i));
         case Command.Authenticated(var sender, Command.Compact _) ->

@@ -127,7 +127,7 @@ public final class LogReader implements CommitObserver {
       noteShards(group.state);
     }
     for (int i = 0; i < commands.size(); i++) {
-      read(group, commands.get(i).withoutLabels(), outcomes.get(i));
+      read(group, withoutLabel(commands.get(i)), outcomes.get(i));
     }
     readUpTo(group, group.state.view().revision());
     if (!group.ownedNow().equals(group.owned)) {
@@ -136,10 +136,15 @@ public final class LogReader implements CommitObserver {
     }
   }
 
+  /** Returns the command that a label wraps, or else the command itself. */
+  public static Command withoutLabel(Command command) {
+    return command instanceof Command.Labeled labeled ? labeled.command() : command;
+  }
+
   private void noteLeasesAndRights(GroupLog first, LogEntry entry, List<Outcome> outcomes) {
     Set<Long> revoked = new HashSet<>();
     for (int i = 0; i < outcomes.size(); i++) {
-      Command sent = entry.batch().commands().get(i).withoutLabels();
+      Command sent = withoutLabel(entry.batch().commands().get(i));
       Outcome outcome = outcomes.get(i);
       switch (sent instanceof Command.Authenticated(_, Command inner) ? inner : sent) {
         case Command.GrantLease grant when outcome instanceof Outcome.LeaseGranted ->

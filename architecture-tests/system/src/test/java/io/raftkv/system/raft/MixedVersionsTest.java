@@ -1,10 +1,12 @@
 package io.raftkv.system.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.raft.options.StartMode;
+import io.raftkv.adapters.storage.codec.StorageBatchCodec;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
@@ -12,17 +14,22 @@ import io.raftkv.application.api.admin.Cluster.JoinRequest;
 import io.raftkv.application.port.log.AppendReply;
 import io.raftkv.application.port.log.BatchCodec;
 import io.raftkv.application.port.log.LogStart;
+import io.raftkv.domain.OldestRelease;
+import io.raftkv.domain.access.AccessChange;
+import io.raftkv.domain.access.Role;
+import io.raftkv.domain.access.Scope;
+import io.raftkv.domain.access.Tenancy;
+import io.raftkv.domain.access.User;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
-import io.raftkv.domain.command.Fence;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
-import io.raftkv.domain.shard.ShardCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -102,11 +109,52 @@ final class MixedVersionsTest {
     olderNodeCannotJoin();
   }
 
+  @Test
+  void aMemberOfAnOlderReleaseGetsNoEntriesUntilItIsUpgraded() throws IOException {
+    nodes.leader();
+    write("n3");
+    restart("n3", new FutureCodec(OldestRelease.FORMAT - 1));
+    for (String name : List.of("n1", "n2")) {
+      TestNodes.await(name + " lists n3 as outdated", () -> isOutdatedAt(name));
+    }
+    nodes.leader();
+    write("n1");
+    long committed = nodes.get("n1").node().cluster().leadership().commitIndex();
+    write("n1");
+    write("n2");
+    assertTrue(isOutdatedAt("n1"));
+    assertTrue(nodes.get("n3").node().cluster().leadership().lastLogIndex() < committed);
+
+    restart("n3", new StorageBatchCodec());
+    TestNodes.await(
+        "n3 has all writes",
+        () -> nodes.get("n3").state().view().equals(nodes.get("n1").state().view()));
+    write("n3");
+    assertFalse(isOutdatedAt("n1"));
+  }
+
+  /** Returns whether the named node lists n3 as outdated. */
+  private boolean isOutdatedAt(String name) {
+    return nodes.get(name).node().cluster().members().join().stream()
+        .anyMatch(
+            member ->
+                member.id().equals("n3")
+                    && !member.responds()
+                    && Cluster.Member.OUTDATED.equals(member.unavailableReason()));
+  }
+
+  /** Returns a command after which the cluster needs format 13 for good. */
+  private static Command addingTenant() {
+    UUID id = new UUID(1, 2);
+    Scope scope = Scope.rootedAt(Key.of("t")).withTenancy(new Tenancy(id, 1, List.of()));
+    return new Command.ChangeAccess(
+        new AccessChange.AddUser(
+            new User(id, "acme", "", Role.WRITE, scope, false, false, 0, 1, 1)));
+  }
+
   private void downgradedNodeStopsAndLosesNothing() throws IOException {
-    assertInstanceOf(
-        AppendReply.Applied.class,
-        append("n1", new Command.ShardOp(new ShardCommand.RequireFences())));
-    restart("n3", new FutureCodec(BatchCodec.FENCES_FORMAT - 1));
+    assertInstanceOf(AppendReply.Applied.class, append("n1", addingTenant()));
+    restart("n3", new FutureCodec(OldestRelease.FORMAT));
     TestNodes.await(
         "n3 stops", () -> nodes.get("n3").node().unavailableReason() == Refusal.OUTDATED);
     String trouble = String.valueOf(nodes.get("n3").node().participation().trouble());
@@ -119,8 +167,9 @@ final class MixedVersionsTest {
     write("n1");
     TestNodes.await("the leader knows the version", () -> HELD_BACK.equals(writeNew("n1")));
     Command delete = new Command.Delete(Key.of("k"), Precondition.NONE);
-    Command fenced = new Command.Idempotent(new RequestId("c", 1), delete, new Fence(1, null));
-    assertInstanceOf(AppendReply.Applied.class, append("n1", fenced), "no other form is left");
+    Command fingerprinted = new Command.Idempotent(new RequestId("c", 1, 7), delete);
+    assertInstanceOf(
+        AppendReply.Applied.class, append("n1", fingerprinted), "the format is in use");
     restart("n3", new FutureCodec());
     write("n3");
     TestNodes.await(

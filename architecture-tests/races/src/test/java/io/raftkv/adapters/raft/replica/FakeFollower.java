@@ -1,9 +1,9 @@
 package io.raftkv.adapters.raft.replica;
 
 import io.raftkv.adapters.raft.rpc.PeerChannel;
+import io.raftkv.application.budget.SharedLimit;
 import io.raftkv.races.Race;
 import java.io.IOException;
-import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,15 +17,11 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
-import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
-import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 
 /** A follower that responds when the test says so, on one thread at a time. */
-final class FakeFollower implements PeerChannel {
+final class FakeFollower extends PeerChannel {
   /** The indexes of all entries that were sent, in their order. */
   final List<Long> sent = new ArrayList<>();
 
@@ -36,9 +32,15 @@ final class FakeFollower implements PeerChannel {
   long noticeTerm;
 
   private final Queue<Call> calls = new ArrayDeque<>();
+  private final SharedLimit.Share unsent = new SharedLimit(Long.MAX_VALUE).newShare();
 
   private record Call(
       AppendEntriesRequestProto request, BiConsumer<AppendEntriesReplyProto, Throwable> callback) {}
+
+  @SuppressWarnings("NullAway") // each method that an appender calls is overridden
+  FakeFollower() {
+    super(null);
+  }
 
   @Override
   public synchronized void append(
@@ -98,25 +100,13 @@ final class FakeFollower implements PeerChannel {
   }
 
   @Override
-  public CompletableFuture<byte[]> sendRequest(String group, byte[] request, Duration deadline) {
-    throw new UnsupportedOperationException();
+  public long progressReports() {
+    return 0;
   }
 
   @Override
-  public InputStream snapshot(String group, byte[] request, Duration silence) {
-    throw new UnsupportedOperationException();
-  }
-
-  @Override
-  public CompletableFuture<RequestVoteReplyProto> requestVote(
-      RequestVoteRequestProto request, Duration deadline) {
-    throw new UnsupportedOperationException();
-  }
-
-  @Override
-  public CompletableFuture<StartLeaderElectionReplyProto> startElection(
-      StartLeaderElectionRequestProto request, Duration deadline) {
-    throw new UnsupportedOperationException();
+  public SharedLimit.Share unsent() {
+    return unsent;
   }
 
   @Override

@@ -53,12 +53,11 @@ final class DuCommandTest {
   }
 
   @Test
-  void namesBadOptionsAndOlderServers() throws IOException {
+  void namesBadOptions() throws IOException {
     try (CannedServer server = CannedServer.responding(_ -> new CannedServer.Reply(404, "{}"))) {
       for (String bad : List.of("--limit 0", "--history x", "--identity f", "--from f --stale")) {
         assertEquals(2, run(server, "du " + bad).code(), bad);
       }
-      assertTrue(run(server, "du").err().contains("has no du"));
     }
   }
 }

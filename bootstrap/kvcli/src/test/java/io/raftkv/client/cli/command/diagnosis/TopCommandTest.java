@@ -44,14 +44,13 @@ final class TopCommandTest {
   }
 
   @Test
-  void explainsAnOldServerTheWrongPortAndBadOptions() throws IOException {
-    Reply old = new Reply(404, "{\"code\":\"not_found\"}", false);
-    assertTrue(run(old, "top").err().contains("an earlier release"));
+  void explainsTheWrongPortAndBadOptions() throws IOException {
+
     assertTrue(
         run(new Reply(404, "{\"code\":5}", true), "top")
             .err()
             .contains("RAFTKV_SERVER__ENABLE_HTTP=true"));
-    assertEquals(CliException.USAGE, run(old, "top", "--sort", "size").code());
-    assertEquals(CliException.USAGE, run(old, "top", "--limit", "0").code());
+    assertEquals(CliException.USAGE, run(Reply.ok("{}"), "top", "--sort", "size").code());
+    assertEquals(CliException.USAGE, run(Reply.ok("{}"), "top", "--limit", "0").code());
   }
 }

@@ -1,10 +1,7 @@
 package io.raftkv.client.cli.command.kv;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.grpc.Server;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.raftkv.client.DeletedRange;
 import io.raftkv.client.cli.Ended;
 import io.raftkv.client.cli.io.CliException;
@@ -14,8 +11,6 @@ import io.raftkv.client.cli.transport.GrpcKeys;
 import io.raftkv.client.cli.transport.KeyEncoding;
 import io.raftkv.client.testing.FakeRaftKv;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -73,29 +68,6 @@ final class DeletePrefixTest {
           new Ended(CliException.USAGE, "", "Error: " + reason + "\n"),
           Ended.of(environment(server.port()), line.split(" ")));
       assertEquals(List.of(), server.requests());
-    }
-  }
-
-  @Test
-  void namesTheVersionThatOldServersLack() throws IOException {
-    String refusal = "{\"error\":\"this path takes GET\",\"code\":\"method_not_allowed\"}";
-    try (CannedServer old =
-        CannedServer.responding(request -> new CannedServer.Reply(405, refusal))) {
-      Ended ended = Ended.of(environment(old.port()), "delete", "--prefix", "a");
-      assertEquals(CliException.REFUSED, ended.code());
-      assertTrue(ended.err().contains("needs RaftKV 1.0.0 or newer"), ended.err());
-    }
-    Server old =
-        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-            .build()
-            .start();
-    try {
-      Ended ended =
-          Ended.of(environment(old.getPort()), "--protocol", "grpc", "delete", "--prefix", "a");
-      assertEquals(CliException.REFUSED, ended.code(), ended.err());
-      assertTrue(ended.err().contains("needs RaftKV 1.0.0 or newer"), ended.err());
-    } finally {
-      var _ = old.shutdownNow();
     }
   }
 }

@@ -131,17 +131,6 @@ final class UndoCommandTest {
   }
 
   @Test
-  void anOlderServerUndoesOneRevisionWithAWarning() throws IOException {
-    keySpace = "{}";
-    try (CannedServer server = server()) {
-      assertTrue(run(server, "undo --yes --change 3..4").err().contains("one revision at a time"));
-      Ended ended = run(server, "undo --yes");
-      assertTrue(ended.err().contains("may be only one step"), ended.err());
-      assertTrue(ended.out().contains("--change 12 takes that back"), ended.out());
-    }
-  }
-
-  @Test
   void takesListsOfChanges() throws IOException {
     try (CannedServer server = server()) {
       assertTrue(

@@ -138,17 +138,6 @@ final class UndoCommandsTest {
   }
 
   @Test
-  void anOlderServerOverwritesNoKeyThatMayBeNew() throws IOException {
-    String page = PAGE.replace("deleted", "changed");
-    try (CannedServer server =
-        CannedServer.responding(
-            request -> new CannedServer.Reply(request.startsWith("GET /diff") ? 200 : 405, page))) {
-      assertTrue(run(server, "y", "revert p --to 5 --keep-created").out().contains("created anew"));
-      assertEquals(List.of(), server.writes());
-    }
-  }
-
-  @Test
   void printsAHistory() throws IOException {
     String events =
         "{\"events\":[{\"revision\":7,\"time\":null,\"author\":null,\"kind\":\"put\",\"size\":900}]}";
@@ -186,15 +175,12 @@ final class UndoCommandsTest {
   }
 
   @Test
-  void listsChangesAcrossPagesAlsoOfAnOlderServer() throws IOException {
+  void listsChangesAcrossPages() throws IOException {
     String first = "{\"next_cursor\":\"c\",\"changes\":[" + change(9, 1200) + "]}";
     String second = "{\"changes\":[" + change(8, 2) + "]}";
     try (CannedServer server =
         CannedServer.responding(
-            request ->
-                request.contains("&by=")
-                    ? new CannedServer.Reply(400, "{\"error\":\"unknown query parameter, by\"}")
-                    : CannedServer.Reply.ok(request.contains("cursor=c") ? second : first))) {
+            request -> CannedServer.Reply.ok(request.contains("cursor=c") ? second : first))) {
       assertEquals(3, run(server, "", "changes").out().lines().count());
       for (String option : List.of("--limit 1", "--min-keys 1000")) {
         assertLinesMatch(

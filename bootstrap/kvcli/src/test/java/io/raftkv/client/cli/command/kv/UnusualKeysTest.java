@@ -90,15 +90,12 @@ final class UnusualKeysTest {
   }
 
   @Test
-  void aLongKeyGoesIntoTheBodyUnlessTheServerIsOlder() throws IOException {
+  void aLongKeyGoesIntoTheBody() throws IOException {
     String key = "k".repeat(20_000);
     String event = "event: watch\ndata: {\"key\":\"" + key + "\"}\n\n";
-    try (CannedServer server =
-        CannedServer.responding(
-            request -> request.startsWith("POST") ? new Reply(405, "{}") : Reply.ok(event))) {
+    try (CannedServer server = CannedServer.responding(_ -> Reply.ok(event))) {
       assertEquals(0, run(server, "delete " + key).code());
-      assertEquals(
-          List.of("POST /keys/- key=" + key + "&", "DELETE /keys/" + key + " "), server.requests());
+      assertEquals(List.of("POST /keys/- key=" + key + "&"), server.requests());
       assertEquals(0, run(server, "watch --count 1 " + key).code());
       assertEquals("POST /watch prefix=" + key + "&operations=", server.writes().getLast());
     }

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.client.cli.Ended;
 import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.transport.CannedServer;
-import io.raftkv.client.cli.transport.CannedServer.Reply;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -102,28 +101,6 @@ final class ImportLimitsTest {
       assertTrue(err.contains("heap leaves 300 of 300"), err);
       assertEquals(0, importing(server, line("a", "v".repeat(1_024))).code());
       assertEquals(0, importing(server, line("a", "v".repeat(200))).code(), "keys are packed");
-    }
-  }
-
-  private static Reply ofOlderServer(String request) {
-    if (request.startsWith("POST /batch ") && request.length() > 1_012) {
-      return new Reply(413, "{\"error\":\"the request body is longer than 1000 bytes\"}");
-    }
-    if (request.startsWith("GET /keys/")) {
-      return new Reply(400, "{\"error\":\"a key has at most 10 bytes, not 4097\"}");
-    }
-    return new Reply(request.startsWith("GET /import") ? 404 : 200, "{}");
-  }
-
-  @Test
-  void learnsTheLimitsOfAnOlderServer() throws IOException {
-    try (CannedServer server = CannedServer.responding(ImportLimitsTest::ofOlderServer)) {
-      String binaryKey = "{\"key_base64\":\"/w==\",\"value\":\"" + "v".repeat(1_000) + "\"}\n";
-      String err = importing(server, line("abcdefghijk", "") + binaryKey).err();
-      assertTrue(err.contains("refuses 2 keys; nothing was written"), err);
-      assertTrue(err.contains("max_key_size is 10") && err.contains("upgrade the server"), err);
-      assertEquals(0, importing(server, line("a", "v".repeat(1_000))).code());
-      assertEquals("PUT /keys/a " + "v".repeat(1_000), server.writes().getLast());
     }
   }
 
