@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.domain.BatchFormat;
+import io.raftkv.domain.OldestRelease;
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.Actor;
 import io.raftkv.domain.access.ApiKey;
@@ -56,31 +58,6 @@ final class BatchCodecTest {
       CommandBatch batch = randomBatch();
       assertEquals(batch, BatchDecoder.decode(ByteBuffer.wrap(encode(batch))));
     }
-  }
-
-  /** Nodes of version 0.1.0 read everything that does without leases. */
-  @Test
-  void onlyLeasesNeedTheSecondFormat() {
-    Command.Put plain = new Command.Put(key(), Value.EMPTY, 5, Precondition.NONE);
-    Command.Put leased = new Command.Put(key(), Value.EMPTY, 5, Precondition.NONE, 7);
-    assertEquals(1, format(plain));
-    assertEquals(1, format(new Command.Batch(List.of(plain))));
-    assertEquals(1, format(new Command.Idempotent(id(), plain)));
-    assertEquals(2, format(leased));
-    assertEquals(2, format(new Command.Batch(List.of(plain, leased))));
-    assertEquals(2, format(new Command.Txn(List.of(), List.of(), List.of(leased))));
-    assertEquals(
-        2, format(new Command.Authenticated(authContext(), new Command.Idempotent(id(), leased))));
-    assertEquals(2, format(new Command.GrantLease(7, 8)));
-    assertEquals(5, format(new Command.GrantLease(7, 8, LeaseOwner.NO_ROOT)));
-    assertEquals(2, format(new Command.RevokeLease(7)));
-    assertEquals(2, format(new Command.EndLeases(1, List.of())));
-    assertEquals(1, format(new Command.ChangeAccess(new AccessChange.AddUser(user()))));
-    assertEquals(
-        3,
-        format(
-            new Command.Authenticated(
-                authContext(), new Command.ChangeAccess(new AccessChange.DeleteRole("app")))));
   }
 
   private static int format(Command command) {
@@ -200,12 +177,13 @@ final class BatchCodecTest {
   }
 
   @Test
-  void batchHasTheOldestFormatThatCanExpressIt() {
-    Command first = change();
-    assertEquals(1, encode(new CommandBatch(1, List.of(first, txn())))[0]);
+  void batchHasTheNewestFormatOfItsCommands() {
+    Command first = new Command.GrantLease(7, 8, LeaseOwner.NO_ROOT);
     Command later =
-        new Command.Authenticated(authContext(), new Command.Idempotent(id(), deleteRange()));
-    assertEquals(2, encode(new CommandBatch(1, List.of(first, later)))[0]);
+        new Command.Authenticated(
+            authContext(), new Command.Idempotent(new RequestId("c", 1, 7), deleteRange()));
+    assertEquals(OldestRelease.FORMAT, format(first));
+    assertEquals(BatchFormat.THIRTEENTH, encode(new CommandBatch(1, List.of(first, later)))[0]);
   }
 
   private Command by() {

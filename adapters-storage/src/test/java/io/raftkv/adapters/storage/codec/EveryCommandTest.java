@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.domain.BatchFormat;
+import io.raftkv.domain.OldestRelease;
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Actor;
@@ -143,6 +144,12 @@ final class EveryCommandTest {
         .flatMap(commands -> commands);
   }
 
+  private static List<Command> allCommands() {
+    Stream<Command> random =
+        BatchCodecTest.randomBatches().limit(2_000).flatMap(batch -> batch.commands().stream());
+    return Stream.concat(Stream.concat(examples(), steps()), random).toList();
+  }
+
   private static Command recording(Outcome outcome) {
     var recorded = new TwoPhaseCommand.RecordedOutcome("c", 1, outcome, 7);
     return new Command.TwoPhaseOp(new TwoPhaseCommand.RecordOutcome(KeyRanges.NONE, recorded));
@@ -168,10 +175,9 @@ final class EveryCommandTest {
 
   @Test
   void everyKindSurvivesItsEncodingInItsFormat() throws Exception {
-    Stream<Command> random =
-        BatchCodecTest.randomBatches().limit(2_000).flatMap(batch -> batch.commands().stream());
+
     Map<Class<?>, Integer> oldest = new HashMap<>();
-    for (Command command : Stream.concat(Stream.concat(examples(), steps()), random).toList()) {
+    for (Command command : allCommands()) {
       CommandBatch batch = new CommandBatch(1, List.of(command));
       byte[] bytes = BatchCodecTest.encode(batch);
       assertEquals(batch, BatchDecoder.decode(ByteBuffer.wrap(bytes)));
@@ -181,7 +187,7 @@ final class EveryCommandTest {
     Map<String, Integer> known = new TreeMap<>();
     for (int i = 0; i < KINDS_BY_FORMAT.size(); i++) {
       for (String name : KINDS_BY_FORMAT.get(i).split(" ", -1)) {
-        known.put(name, i + 1);
+        known.put(name, Math.max(i + 1, OldestRelease.FORMAT));
       }
     }
     Stream.of(
@@ -201,6 +207,14 @@ final class EveryCommandTest {
               assertEquals(known.get(name), oldest.get(kind), "the format of " + name);
             });
     assertEquals(KINDS_BY_FORMAT.size(), BatchFormat.NEWEST);
+  }
+
+  @Test
+  void noFormatIsBelowThatOfTheOldestRelease() {
+    for (Command command : allCommands()) {
+      assertFalse(OldestRelease.isAfter(command.format()), command::toString);
+    }
+    assertEquals(OldestRelease.FORMAT, Command.formatOf(List.of()));
   }
 
   /** Notes the oldest format in which each record occurs, at any depth. */

@@ -1,7 +1,6 @@
 package io.raftkv.adapters.storage.codec;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.domain.changelog.ChangeBatch;
 import io.raftkv.domain.changelog.ChangeCursor;
@@ -29,9 +28,7 @@ import java.util.UUID;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Earlier versions take a negative id of a lease for damage, so only newer formats may have one.
- */
+/** A lease may have any id, also in the formats that releases before 1.3.0 wrote. */
 final class NegativeLeaseFormatTest {
   private static final Key KEY = Key.of("k");
   private static final UUID TXN = new UUID(1, 2);
@@ -41,23 +38,25 @@ final class NegativeLeaseFormatTest {
 
   @ParameterizedTest
   @ValueSource(longs = {Long.MIN_VALUE, -1, Long.MAX_VALUE})
-  void onlyANegativeIdNeedsBatchesOfFormat11(long lease) throws Exception {
+  void everyIdSurvivesInABatch(long lease) throws Exception {
     for (Command command : commands(lease)) {
       CommandBatch batch = new CommandBatch(1, List.of(command));
       byte[] bytes = BatchCodecTest.encode(batch);
-      assertTrue(lease < 0 ? bytes[0] == 11 : bytes[0] <= 7, command::toString);
+      assertEquals(batch, BatchDecoder.decode(ByteBuffer.wrap(bytes)));
+      bytes[0] = 11;
       assertEquals(batch, BatchDecoder.decode(ByteBuffer.wrap(bytes)));
     }
   }
 
   @ParameterizedTest
   @ValueSource(longs = {Long.MIN_VALUE, -1, Long.MAX_VALUE})
-  void onlyANegativeIdNeedsChangesOfFormat4(long lease) throws Exception {
+  void everyIdSurvivesInChanges(long lease) throws Exception {
     ChangeLogCodec codec = new ChangeLogCodec();
     for (ChangeRecord record : List.of(granted(lease), written(lease))) {
       ChangeBatch batch = new ChangeBatch(1, AT, AT, 1, ChangeBatch.End.CURRENT, List.of(record));
       byte[] bytes = codec.encode(batch);
-      assertEquals(lease < 0 ? 4 : 2, bytes[0]);
+      assertEquals(batch, codec.decodeBatch(ByteBuffer.wrap(bytes)));
+      bytes[0] = (byte) (lease < 0 ? 4 : 2);
       assertEquals(batch, codec.decodeBatch(ByteBuffer.wrap(bytes)));
     }
   }

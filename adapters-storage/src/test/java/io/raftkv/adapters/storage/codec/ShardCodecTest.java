@@ -128,7 +128,7 @@ final class ShardCodecTest {
   }
 
   @Test
-  void fencesHaveFixedBytesInTheSixthFormat() throws Exception {
+  void fencesHaveFixedBytesSinceTheSixthFormat() throws Exception {
     Command delete = new Command.Delete(Key.of("q"), Precondition.NONE);
     RequestId id = new RequestId("c", 2);
     TwoPhaseCommand.RecordedOutcome answer =
@@ -147,10 +147,11 @@ final class ShardCodecTest {
       CommandBatch batch = new CommandBatch(8, List.of(one.getKey()));
       ByteBuffer bytes = ByteBuffer.allocate(BatchEncoder.size(batch));
       BatchEncoder.encode(batch, bytes);
-      assertEquals(
-          ("06 0000000000000008 00000001" + one.getValue()).replace(" ", ""),
-          HexFormat.of().formatHex(bytes.array()));
+      String rest = ("0000000000000008 00000001" + one.getValue()).replace(" ", "");
+      assertEquals("0c" + rest, HexFormat.of().formatHex(bytes.array()));
       assertEquals(batch, BatchDecoder.decode(bytes.flip()));
+      assertEquals(
+          batch, BatchDecoder.decode(ByteBuffer.wrap(HexFormat.of().parseHex("06" + rest))));
     }
   }
 

@@ -49,6 +49,8 @@ import java.util.UUID;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The files in {@code snapshot-13} and the folders {@code batch-*} stand for the disks of users,
@@ -132,6 +134,13 @@ final class StandbyFormatsTest {
     return ByteBuffer.wrap(Files.readAllBytes(KEPT.resolve(name)));
   }
 
+  /**
+   * Returns a kept file's bytes with another format. Only the first byte of these files differs.
+   */
+  private static ByteBuffer keptAs(int format, String name) throws IOException {
+    return kept(name).put(0, (byte) format);
+  }
+
   private void load(UnaryOperator<AppliedState> view) throws Exception {
     StateLoader loader = state.loader();
     state.install(
@@ -146,7 +155,7 @@ final class StandbyFormatsTest {
     assertEquals(changes(), new ChangeLogCodec().decodeBatch(kept("changes")));
 
     assertEquals(allCommands(), BatchDecoder.decode(kept("batch-7")));
-    assertEquals(kept("batch-7"), new StorageBatchCodec().encode(allCommands()));
+    assertEquals(keptAs(12, "batch-7"), new StorageBatchCodec().encode(allCommands()));
     assertEquals(7, kept("batch-7").get());
   }
 
@@ -205,10 +214,13 @@ final class StandbyFormatsTest {
   void laterKeptBytesAreReadWrittenAndAppliedAsBefore() throws Exception {
     ByteBuffer changes = kept("../batch-8/changes-2");
     ByteBuffer commands = kept("../batch-8/batch-8");
-    assertEquals(changes, ByteBuffer.wrap(new ChangeLogCodec().encode(laterChanges())));
+    assertEquals(
+        keptAs(5, "../batch-8/changes-2"),
+        ByteBuffer.wrap(new ChangeLogCodec().encode(laterChanges())));
     assertEquals(laterChanges(), new ChangeLogCodec().decodeBatch(changes));
-    assertEquals(commands, new StorageBatchCodec().encode(laterCommands()));
+    assertEquals(keptAs(12, "../batch-8/batch-8"), new StorageBatchCodec().encode(laterCommands()));
     assertEquals(8, commands.get(0));
+    assertEquals(laterCommands(), BatchDecoder.decode(commands.duplicate()));
     load(view -> view);
 
     var _ = state.apply(new LogEntry(1, 2, BatchDecoder.decode(commands)));
@@ -297,8 +309,9 @@ final class StandbyFormatsTest {
             new StandbyCommand.Replay(pieceChanges().records(), false)));
   }
 
-  @Test
-  void keptPiecesWaitInASnapshotForTheirRecord() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void keptPiecesWaitInASnapshotForTheirRecord(boolean isKept) throws Exception {
     ChangeLogCodec codec = new ChangeLogCodec();
     load(view -> view);
     var _ = state.apply(new LogEntry(1, 2, pieceCommands()));
@@ -307,17 +320,18 @@ final class StandbyFormatsTest {
       var _ = SnapshotWriter.write(image, 0, snapshot);
     }
 
-    assertEquals(kept("../batch-9/changes-3"), ByteBuffer.wrap(codec.encode(pieceChanges())));
+    assertEquals(keptAs(5, "../batch-9/changes-3"), ByteBuffer.wrap(codec.encode(pieceChanges())));
     assertEquals(pieceChanges(), codec.decodeBatch(kept("../batch-9/changes-3")));
     assertEquals(kept("../batch-9/position-3"), ByteBuffer.wrap(codec.encode(pieceChanges().to())));
     assertEquals(pieceChanges().to(), codec.decodePosition(kept("../batch-9/position-3")));
-    assertEquals(kept("../batch-9/batch-9"), new StorageBatchCodec().encode(pieceCommands()));
-    assertEquals(kept("../batch-9/snapshot-15.rkv"), ByteBuffer.wrap(snapshot.toByteArray()));
+    assertEquals(keptAs(12, "../batch-9/batch-9"), new StorageBatchCodec().encode(pieceCommands()));
+    assertEquals(pieceCommands(), BatchDecoder.decode(kept("../batch-9/batch-9")));
 
+    byte[] bytes = isKept ? kept("../batch-9/snapshot-15.rkv").array() : snapshot.toByteArray();
+    AppliedState before = state.view();
     StateLoader loader = state.loader();
-    state.install(
-        loader,
-        SnapshotReader.load(new ByteArrayInputStream(snapshot.toByteArray()), loader).view());
+    state.install(loader, SnapshotReader.load(new ByteArrayInputStream(bytes), loader).view());
+    assertEquals(before, state.view());
     assertEquals(0, state.view().keys());
     ChangeRecord whole = changes().records().getFirst();
     var rest =

@@ -83,7 +83,7 @@ final class LeaseSnapshotTest {
 
   @Test
   void aSnapshotKeepsLeasesStoreAndOrigin() throws Exception {
-    assertEquals(6, written(false)[7]);
+    assertEquals(17, written(false)[7]);
     assertSame(machine.view(), read(written(false)));
     apply(new Command.SetStoreId(STORE));
     assertSame(machine.view(), read(written(false)));
@@ -91,26 +91,18 @@ final class LeaseSnapshotTest {
   }
 
   @Test
-  void aCheckpointIsHashedAndNeedsFormat16UntilItsLeaseEnds() throws Exception {
+  void aCheckpointIsHashedAndKeptUntilItsLeaseEnds() throws Exception {
     apply(new Command.GrantLease(9, 7_000, new LeaseOwner(Key.of("root/"), null)));
     var before = machine.view().hash();
     apply(new Command.CheckpointLeases(3, 1, List.of(new Command.LeaseTime(9, index, 2_000))));
     assertNotEquals(before, machine.view().hash());
-    assertEquals(16, written(false)[7]);
+    assertEquals(17, written(false)[7]);
     assertSame(machine.view(), read(written(false)));
     assertArrayEquals(
         written(true), SeedCopyTest.seed(new ByteArrayInputStream(written(false)), true));
     apply(new Command.RevokeLease(9));
-    assertEquals(6, written(false)[7]);
+    assertEquals(17, written(false)[7]);
     assertSame(machine.view(), read(written(false)));
-  }
-
-  @Test
-  void aStateWithoutLeasesHasTheOldFormat() throws IOException {
-    apply(new Command.RevokeLease(7));
-    apply(new Command.RevokeLease(8));
-    assertEquals(3, written(false)[7]);
-    assertEquals(5, written(true)[7]);
   }
 
   @Test
@@ -131,12 +123,10 @@ final class LeaseSnapshotTest {
   }
 
   @Test
-  void aNegativeIdNeedsFormat17UntilItsLeaseEnds() throws Exception {
+  void aSnapshotKeepsANegativeId() throws Exception {
     apply(new Command.GrantLease(Long.MIN_VALUE, 7_000));
     apply(new Command.Put(Key.of("c"), Value.EMPTY, 0, Precondition.NONE, Long.MIN_VALUE));
     assertEquals(17, written(false)[7]);
     assertSame(machine.view(), read(written(false)));
-    apply(new Command.RevokeLease(Long.MIN_VALUE));
-    assertEquals(6, written(false)[7]);
   }
 }

@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A state has the newest version of the format only if it has what version 0.1.0 does not know. */
+/** A state has the newest version of the format only if it has what 1.3.0 does not know. */
 final class NewestVersionTest {
   private static final RequestId ID = new RequestId("c", 1);
 
@@ -98,10 +98,10 @@ final class NewestVersionTest {
   void newThingsSurviveARestartAndARestore(Command command) throws Exception {
     apply(new Command.SetStoreId(5));
     apply(new Command.Put(Key.of("a"), Value.of("1"), Command.NO_DEADLINE, Precondition.NONE));
-    assertEquals(4, version(write()));
+    assertEquals(17, version(write()));
     Outcome first = apply(command);
     SnapshotFolder.Stored stored = write();
-    assertEquals(6, version(stored));
+    assertEquals(17, version(stored));
 
     StateMachine restarted = machine();
     StateLoader loader = restarted.loader();
@@ -136,7 +136,7 @@ final class NewestVersionTest {
     apply(new Command.ShardOp(new ShardCommand.Add(moved, Map.of("n1", "host:7000"))));
     apply(new Command.ShardOp(new ShardCommand.Release(1, new RangeTransfer(1, false), moved)));
     SnapshotFolder.Stored stored = write();
-    assertEquals(8, version(stored));
+    assertEquals(17, version(stored));
     StateMachine restarted = machine();
     StateLoader loader = restarted.loader();
     restarted.install(loader, folder.load(stored, loader).view());
@@ -150,13 +150,13 @@ final class NewestVersionTest {
     User root =
         new User(new UUID(1, 1), "root", "$hash", Role.ADMIN, Scope.ALL, false, false, 0, 1, 1);
     change(new AccessChange.CreateFirstAdmin(root, null));
-    assertEquals(3, version(write()));
+    assertEquals(17, version(write()));
     Permission permission = new Permission(Permission.Type.WRITE, KeyRange.of(Key.of("a")));
     change(new AccessChange.AddRole(new NamedRole("app", List.of(permission))));
     change(new AccessChange.GrantRole(root.id(), "app", 1));
     change(new AccessChange.EnableAuth(new AuthEnabled("s".repeat(43))));
     SnapshotFolder.Stored stored = write();
-    assertEquals(7, version(stored));
+    assertEquals(17, version(stored));
     StateMachine restarted = machine();
     StateLoader loader = restarted.loader();
     AppliedState view = folder.load(stored, loader).view();
@@ -202,11 +202,11 @@ final class NewestVersionTest {
   @Test
   void ownersOfLeasesSurviveARestartAndARestore() throws Exception {
     apply(new Command.GrantLease(1, 5_000));
-    assertEquals(6, version(write()));
+    assertEquals(17, version(write()));
     apply(new Command.GrantLease(2, 5_000, LeaseOwner.NO_ROOT));
     apply(new Command.GrantLease(3, 5_000, new LeaseOwner(Key.of("t/"), null)));
     SnapshotFolder.Stored stored = write();
-    assertEquals(9, version(stored));
+    assertEquals(17, version(stored));
     assertFalse(hasShards(stored));
 
     SnapshotAdoption.Adopted seed =
@@ -229,7 +229,7 @@ final class NewestVersionTest {
   void requiredFencesSurviveARestart() throws Exception {
     apply(new Command.ShardOp(new ShardCommand.RequireFences()));
     SnapshotFolder.Stored stored = write();
-    assertEquals(10, version(stored));
+    assertEquals(17, version(stored));
     assertTrue(hasShards(stored));
     StateMachine restarted = machine();
     StateLoader loader = restarted.loader();
@@ -238,12 +238,12 @@ final class NewestVersionTest {
   }
 
   @Test
-  void oldThingsKeepTheOldVersion() throws IOException {
+  void aRequestWithoutAFingerprintKeepsVersion17() throws IOException {
     apply(
         new Command.Idempotent(
             ID,
             new Command.Put(Key.of("a"), Value.of("1"), Command.NO_DEADLINE, Precondition.NONE)));
-    assertEquals(3, version(write()));
+    assertEquals(17, version(write()));
   }
 
   @Test

@@ -168,7 +168,7 @@ final class SnapshotTransferTest {
       new TreeMap<>(follower.disk.contents("snapshots")).values().forEach(all::update);
     }
     assertEquals(
-        "212220145f5430f9de3adf1d9563ab7983a1d663b2be52d5d91a6036772b7dee",
+        "a4c2fc65a8c4b88dfd3354adcfcf2cb0484eb56e643a9876965ad7760d72c700",
         HexFormat.of().formatHex(all.digest()));
   }
 

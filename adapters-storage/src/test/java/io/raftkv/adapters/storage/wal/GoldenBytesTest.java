@@ -47,6 +47,8 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Compares written and read files with fixed bytes; docs/storage.md prints those of the segment. If
@@ -72,6 +74,19 @@ final class GoldenBytesTest {
           4096,
           """
           52 4B 56 57 41 4C 30 31  00 00 00 00 00 00 10 00  00 00 00 00 00 00 00 01  5E A5 0A 17  72 A7 0B 5D
+          00 00 00 22  00 00 00 00 00 00 00 01  00 00 00 00 00 00 00 00  BF FA E3 F9  06 70 69 CE
+          0C  01 02 03 04 05 06 07 08  00 00 00 01  01  00 02 61 62  00 00 00 03 78 79 7A
+          00 00 00 00 00 00 00 00  00
+          00 00 00 1A  00 00 00 00 00 00 00 02  00 00 00 00 00 00 00 01  84 0F 56 B8  6A E9 33 43
+          0C  00 00 00 00 00 00 00 07  00 00 00 01  02  00 01 71  03 00 00 00 00 00 00 00 09
+          """);
+
+  /** The same entries in batches of format 1. */
+  private static final byte[] SEGMENT_1 =
+      padded(
+          4096,
+          """
+          52 4B 56 57 41 4C 30 31  00 00 00 00 00 00 10 00  00 00 00 00 00 00 00 01  5E A5 0A 17  72 A7 0B 5D
           00 00 00 22  00 00 00 00 00 00 00 01  00 00 00 00 00 00 00 00  C6 A0 F4 06  90 BA A0 CF
           01  01 02 03 04 05 06 07 08  00 00 00 01  01  00 02 61 62  00 00 00 03 78 79 7A
           00 00 00 00 00 00 00 00  00
@@ -83,17 +98,57 @@ final class GoldenBytesTest {
       hex(
           "FF FF FF FF  00 00 00 00 00 00 00 03  00 00 00 00 00 00 00 02  EC 75 3E 8A  AC C6 FF 5C");
 
-  private static final byte[] SEALED =
-      Arrays.copyOf(concat(Arrays.copyOf(SEGMENT, END), FOOTER), 4096);
-
   /** The slots of entries 258 and 259, marked in this order. */
   private static final byte[] MARK =
       concat(
           padded(512, "52 4B 56 4D 41 52 4B 31  00 00 00 00 00 00 01 02  94 A1 20 3C"),
           padded(512, "52 4B 56 4D 41 52 4B 31  00 00 00 00 00 00 01 03  66 CA A3 3F"));
 
-  /** The parts are: header, keys, auth state, clients, end. */
+  /** The parts are: header, store, keys, auth state, clients, end. */
   private static final byte[] SNAPSHOT =
+      hex(
+          """
+          52 4B 56 53 4E 50  00 11  00 00 00 00 00 00 00 02  00 00 00 00 00 00 00 03
+          00 00 00 00 00 00 00 02  00 00 00 00 01 02 03 04
+          CD 5C 41 BC 33 89 A2 66  06 78 0C 6A AA 22 C3 9A
+          11 12 13 14 15 16 17 18  00 00 00 00 00 00 00 09
+          D9 B1 3D 91
+
+          04  00 00 00 09  BB E5 68 A3  5A D1 D2 FD  00 00 00 00 00 00 00 00  00
+
+          01  00 00 00 52  2F 24 98 7D  57 D3 2A 79
+          00 02 61 62  00 00 00 03 78 79 7A  00 00 00 00 00 00 00 02  00 00 00 00 00 00 00 01
+          00 00 00 00 00 00 00 02  00 00 00 00 00 00 00 00
+          00 01 63  00 00 00 00  00 00 00 00 00 00 00 01  00 00 00 00 00 00 00 03
+          00 00 00 00 00 00 00 03  00 00 00 00 0A 0B 0C 0D
+
+          03  00 00 00 CB  E1 13 21 2B  CA 1A AB 9F
+          01  00 00 00 00 00 00 00 02
+          02  00 00 00 00 00 00 00 11 00 00 00 00 00 00 00 12
+          04 72 6F 6F 74  03 24 32 62  03  FF FF  02
+          00 00 00 00 00 00 00 03  00 00 00 00 00 00 00 04  00 00 00 00 00 00 00 05
+          03  00 00 00 00 00 00 00 21 00 00 00 00 00 00 00 22
+          77 00 00 00 00 00 00 00 00 00 00 00 00 00 00 00
+          00 00 00 00 00 00 00 00 00 00 00 00 00 00 00 00
+          00 00 00 00 00 00 00 11 00 00 00 00 00 00 00 12
+          02 63 69  01  00 01 00 02 61 2F
+          00 00 00 00 00 00 00 06  00 00 00 00 00 00 00 07  00 00 00 00 00 00 00 08
+          04  00 00 00 00 00 00 00 31 00 00 00 00 00 00 00 32
+          00 00 00 00 00 00 00 11 00 00 00 00 00 00 00 12
+          00 00 00 7F 01 02 03 04
+
+          02  00 00 00 42  A4 68 F9 32  EA 24 E2 8C
+          02 6D 65  00 00 00 00 01 02 03 04  00 00 00 00 00 00 00 00  00 00 00 02
+          00 00 00 00 00 00 00 05  01 00 00 00 00 00 00 00 03  00 00 00 00 00 00 00 01
+          00 00 00 00 00 00 00 06  02 00 00 00 00 00 00 00 03  00
+
+          FF  00 00 00 20  7E 2C AE B8  9F 9A 22 07
+          9A 15 B5 C0 F5 34 EB 23 CF 67 2C 80 85 7A CD 7C
+          24 5B 65 9B 0F CF 86 21 AF E8 5D 98 B5 B0 F0 5C
+          """);
+
+  /** A snapshot of format 3. The parts are: header, keys, auth state, clients, end. */
+  private static final byte[] SNAPSHOT_3 =
       hex(
           """
           52 4B 56 53 4E 50  00 03  00 00 00 00 00 00 00 02  00 00 00 00 00 00 00 03
@@ -177,6 +232,10 @@ final class GoldenBytesTest {
     return both;
   }
 
+  private static byte[] sealed(byte[] segment) {
+    return Arrays.copyOf(concat(Arrays.copyOf(segment, END), FOOTER), 4096);
+  }
+
   private OpenedLog.Result.Opened open(StateMachine machine) throws IOException {
     return assertInstanceOf(
         OpenedLog.Result.Opened.class,
@@ -209,12 +268,14 @@ final class GoldenBytesTest {
     write(log, DELETE);
     assertBytes(SEGMENT, file(NAME));
     write(log, Batches.put(2, 3_990)); // does not fit into this segment
-    assertBytes(SEALED, file(NAME));
+    assertBytes(sealed(SEGMENT), file(NAME));
   }
 
-  @Test
-  void documentedSegmentIsRead() throws IOException, UnreadableBytesException {
-    disk.replace("wal", Map.of(NAME, SEGMENT));
+  @ParameterizedTest
+  @ValueSource(ints = {1, 12})
+  void documentedSegmentIsRead(int format) throws IOException, UnreadableBytesException {
+    byte[] segment = format == 1 ? SEGMENT_1 : SEGMENT;
+    disk.replace("wal", Map.of(NAME, segment));
     List<LogEntry> entries = new ArrayList<>();
     List<List<Long>> places = new ArrayList<>();
     SegmentReader.End end =
@@ -229,7 +290,7 @@ final class GoldenBytesTest {
     SegmentReader.End.Clean clean = assertInstanceOf(SegmentReader.End.Clean.class, end);
     assertEquals(END, clean.offset());
     assertEquals(3, clean.nextIndex());
-    disk.replace("wal", Map.of(NAME, SEALED));
+    disk.replace("wal", Map.of(NAME, sealed(segment)));
     assertEquals(
         new SegmentReader.End.Sealed(END + 28, 3, 0x5E),
         new SegmentReader(disk.folder("wal"), SegmentFile.of(1), false, 0).read((_, _, _) -> {}));
@@ -310,9 +371,11 @@ final class GoldenBytesTest {
   @Test
   void expectedSnapshotBytesAreRead()
       throws IOException, MalformedSnapshotException, UnreadableBytesException {
-    assertEquals(
-        stateWithAuth().authState().entries(),
-        assertRead(SNAPSHOT, stateWithAuth()).authState().entries());
+    for (byte[] snapshot : List.of(SNAPSHOT, SNAPSHOT_3)) {
+      assertEquals(
+          stateWithAuth().authState().entries(),
+          assertRead(snapshot, stateWithAuth()).authState().entries());
+    }
   }
 
   /** Format 2 has no auth state. Backups in it can still be restored. */

@@ -436,13 +436,10 @@ final class ValueFilesTest {
     assertHasAll();
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {3, 4, 6})
-  void aBackupHoldsAllValuesInTheOldestFormat(int version) throws Exception {
-    write(
-        version == 3
-            ? put("a", 1)
-            : version == 4 ? new Command.SetStoreId(7) : new Command.GrantLease(5, 60_000));
+  @Test
+  void aBackupHoldsAllValues() throws Exception {
+    write(new Command.SetStoreId(7));
+    write(new Command.GrantLease(5, 60_000));
     fill(60);
     Snapshot snapshot = snapshot();
     byte[] backup;
@@ -451,7 +448,7 @@ final class ValueFilesTest {
     }
 
     assertEquals(snapshot.bytes(), backup.length);
-    assertEquals(version, backup[7]);
+    assertEquals(17, backup[7]);
     assertEquals(model.view(), loaded(backup).view());
   }
 
@@ -488,7 +485,7 @@ final class ValueFilesTest {
     var _ = snapshot();
     String name = snapshot().name();
     assertEquals(Set.of(), valueFiles().keySet());
-    assertEquals(3, file(name)[7], "an older release reads the folder");
+    assertEquals(17, file(name)[7], "the snapshot holds its values");
     assertHasAll();
 
     start(true);

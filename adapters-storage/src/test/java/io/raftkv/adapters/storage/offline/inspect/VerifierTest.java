@@ -184,14 +184,14 @@ final class VerifierTest {
     String newest = names("snapshots", "snapshot-").getLast();
     String oldSegment = names("wal", "wal-").getFirst();
     String lastSegment = names("wal", "wal-").getLast();
-    flip("snapshots", newest, 100);
+    flip("snapshots", newest, 122);
     flip("wal", oldSegment, 40);
     flip("wal", lastSegment, 50);
     flip("wal", "durable.mark", 9);
     FolderReport report = verify();
     String damage = String.join("\n", report.damage());
     assertEquals(4, report.damage().size(), damage);
-    assertTrue(damage.contains("snapshots/" + newest + " is corrupt at offset 76: "), damage);
+    assertTrue(damage.contains("snapshots/" + newest + " is corrupt at offset 98: "), damage);
     assertTrue(damage.contains("wal/" + oldSegment + " is corrupt at offset 32: "), damage);
     assertTrue(damage.contains("wal/" + lastSegment + " is corrupt at offset 32: "), damage);
     assertTrue(damage.contains("wal/durable.mark is corrupt at offset 0: "), damage);
