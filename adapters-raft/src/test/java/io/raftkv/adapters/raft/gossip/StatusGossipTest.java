@@ -19,8 +19,10 @@ import io.raftkv.adapters.raft.member.Member;
 import io.raftkv.adapters.raft.member.Release;
 import io.raftkv.adapters.raft.message.PeerStatus;
 import io.raftkv.adapters.raft.message.PeerStatuses;
+import io.raftkv.adapters.raft.options.TestMemory;
 import io.raftkv.adapters.raft.replica.Members;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
+import io.raftkv.adapters.raft.rpc.PeerGroups;
 import io.raftkv.adapters.raft.rpc.TimelineCheck.Caller;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -57,7 +59,7 @@ final class StatusGossipTest {
             new PeerStatusTable(System::nanoTime),
             mock(),
             mock(),
-            mock());
+            new PeerGroups(TestMemory.AMPLE));
   }
 
   private void hearLeaderThatHasCommitted(long index) {

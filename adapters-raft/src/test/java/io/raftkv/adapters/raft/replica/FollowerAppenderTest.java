@@ -82,6 +82,7 @@ final class FollowerAppenderTest {
   @BeforeEach
   void connect() throws IOException {
     when(transport.channel(any())).thenReturn(channel);
+    when(channel.unsent()).thenReturn(new SharedLimit(Long.MAX_VALUE).newShare());
     when(transport.deadline()).thenReturn(Duration.ofHours(1));
     when(channel.isFlowing()).thenReturn(true);
     doAnswer(

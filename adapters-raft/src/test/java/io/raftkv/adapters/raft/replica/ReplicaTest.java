@@ -20,6 +20,7 @@ import io.raftkv.adapters.raft.peer.PeerChannels;
 import io.raftkv.adapters.raft.rpc.PeerChannel;
 import io.raftkv.adapters.raft.rpc.PeerGroups;
 import io.raftkv.adapters.raft.rpc.ReplicaEndpoint;
+import io.raftkv.application.budget.SharedLimit;
 import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.application.port.log.SnapshotStore;
 import io.raftkv.domain.command.CommandBatch;
@@ -113,6 +114,7 @@ final class ReplicaTest {
     var granted = RaftRpcReplyProto.newBuilder().setReplyId(PEER.toByteString()).setSuccess(true);
     var vote = RequestVoteReplyProto.newBuilder().setServerReply(granted).build();
     when(channel.requestVote(any(), any())).thenReturn(CompletableFuture.completedFuture(vote));
+    when(channel.unsent()).thenReturn(new SharedLimit(Long.MAX_VALUE).newShare());
     doAnswer(answerVoid(this::confirm)).when(channel).append(any(), any());
     groups.add("", mock());
     replica = open(false);

@@ -1,11 +1,13 @@
 package io.raftkv.client.cli.transport;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
+import io.raftkv.client.cli.io.JsonText;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -84,11 +86,13 @@ public final class CannedServer implements AutoCloseable {
         Objects.toString(sent.getFirst("X-API-Key"), "")
             + Objects.toString(sent.getFirst("Authorization"), ""));
     Reply reply = responder.apply(request);
-    byte[] responseBody = reply.body().getBytes(StandardCharsets.UTF_8);
+    boolean hasLimits = request.startsWith("GET /import") && reply.status() == 200;
+    byte[] responseBody =
+        (hasLimits ? withLimits(reply.body()) : reply.body()).getBytes(StandardCharsets.UTF_8);
     if (!reply.foreign()) {
       exchange.getResponseHeaders().set("X-Request-ID", "r-1");
       exchange.getResponseHeaders().set("X-Raft-State", "standalone");
-      if (request.startsWith("GET /watch")) {
+      if (request.matches("(?s)(GET|POST) /watch.*")) {
         exchange.getResponseHeaders().set("Content-Type", "text/event-stream");
       }
     }
@@ -96,6 +100,17 @@ public final class CannedServer implements AutoCloseable {
         reply.status(), responseBody.length == 0 ? -1 : responseBody.length);
     exchange.getResponseBody().write(responseBody);
     exchange.close();
+  }
+
+  /** Adds the default limits that the body lacks. Each server reports them for an import. */
+  private static String withLimits(String body) throws IOException {
+    ObjectNode json =
+        JsonText.MAPPER
+            .createObjectNode()
+            .put("max_request_size", 1 << 20)
+            .put("max_key_size", 4_096);
+    return (JsonText.MAPPER.readTree(body) instanceof ObjectNode given ? json.setAll(given) : json)
+        .toString();
   }
 
   public int port() {

@@ -129,7 +129,7 @@ final class ClusterCommandsTest {
       value = {
         "transfer n2   | Node 'n2' leads         | leadership/transfer {\"target_node_id\":\"n2\"}",
         "transfer      | Node 'n2' leads         | leadership/stepdown",
-        "join n4 d:7000| Added node 'n4' at d:7000 | join {\"node_id\":\"n4\",\"addr\":\"d:7000\"}",
+        "join n4 d:7000| Added node 'n4' at d:7000 | join {\"node_id\":\"n4\",\"addr\":\"d:7000\",\"learner\":false}",
         "remove n4     | Removed node 'n4'       | remove {\"node_id\":\"n4\"}",
       })
   void sendsChangesToTheServer(String line, String said, String request) throws IOException {

@@ -64,6 +64,9 @@ final class InterruptedRevertTest {
     if (request.startsWith("GET /revert")) {
       return Reply.ok("{\"key_space\":\"" + keySpace + "\"}");
     }
+    if (request.startsWith("POST /changes")) {
+      return Reply.ok("{}");
+    }
     if (request.startsWith("POST")) {
       compacted = true;
       return request.contains("\"b\"") ? forB : DONE;

@@ -66,7 +66,7 @@ final class UndoCommandsTest {
           run(server, "", "revert p --to 5 --dry-run --yes").out());
       assertEquals(1, run(server, "", "revert p --to 5").code());
       assertEquals(1, run(server, "n\n", "revert p --to 5").code());
-      assertTrue(server.requests().stream().allMatch(request -> request.startsWith("GET")));
+      assertEquals(List.of(), server.writes());
     }
   }
 
@@ -78,7 +78,10 @@ final class UndoCommandsTest {
     Iterator<CannedServer.Reply> replies = List.of(full, written, written).iterator();
     try (CannedServer server =
         CannedServer.responding(
-            request -> request.startsWith("POST") ? replies.next() : CannedServer.Reply.ok(PAGE))) {
+            request ->
+                request.startsWith("POST /revert")
+                    ? replies.next()
+                    : CannedServer.Reply.ok(PAGE))) {
       assertTrue(run(server, "", "revert p --to 5 --yes " + first).err().contains("plan stays"));
       Ended ended = run(server, "", "revert p --to 5 --yes " + second);
 
@@ -87,10 +90,7 @@ final class UndoCommandsTest {
           List.of(
               "POST /revert {\"changes\":[" + DELETED + "]}",
               "POST /revert {\"changes\":[{\"key\":\"b\",\"kind\":\"created\",\"old\":null}]}"),
-          server.requests().stream()
-              .filter(request -> request.startsWith("POST"))
-              .skip(1)
-              .toList());
+          server.writes().stream().skip(1).toList());
     }
   }
 
@@ -104,15 +104,21 @@ final class UndoCommandsTest {
                 CannedServer.Reply.ok(
                     "{\"reverted\":0,\"skipped\":[{\"key\":\"a\",\"obstacle\":\"changed\"}]}"))
             .iterator();
-    try (CannedServer server = CannedServer.responding(_ -> replies.next())) {
+    try (CannedServer server =
+        CannedServer.responding(
+            request ->
+                request.startsWith("POST /changes")
+                    ? CannedServer.Reply.ok("{}")
+                    : replies.next())) {
       Ended ended = run(server, "y\n", "revert p --to 5 --keep-created");
 
       assertEquals(1, ended.code());
       assertTrue(
           ended.out().endsWith("a: it has changed since the plan\nReverted 0 keys\n"),
           ended.toString());
-      assertEquals("POST /revert {\"changes\":[" + DELETED + "]}", server.requests().get(3));
-      assertTrue(server.requests().get(1).contains("&keep_created=true"));
+      assertEquals("POST /revert {\"changes\":[" + DELETED + "]}", server.writes().get(1));
+      assertTrue(
+          server.requests().stream().anyMatch(request -> request.contains("&keep_created=true")));
     }
   }
 
@@ -151,8 +157,14 @@ final class UndoCommandsTest {
   @Test
   void refusesAServerThatIgnoresTheTime() throws IOException {
     try (CannedServer server = CannedServer.http("127.0.0.1", "{}")) {
-      assertTrue(run(server, "", "get a --at 1m").err().contains("cannot read at a time"));
-      assertTrue(run(server, "", "list --at 1m").err().contains("cannot read at a time"));
+      assertTrue(
+          run(server, "", "get a --at 2001-02-03T04:05:00Z")
+              .err()
+              .contains("cannot read at a time"));
+      assertTrue(
+          run(server, "", "list --at 2001-02-03T04:05:00Z")
+              .err()
+              .contains("cannot read at a time"));
     }
   }
 
