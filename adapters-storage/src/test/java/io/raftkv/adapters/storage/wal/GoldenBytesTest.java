@@ -96,6 +96,10 @@ final class GoldenBytesTest {
 
   private static final byte[] FOOTER =
       hex(
+          "FF FF FF FF  00 00 00 00 00 00 00 03  00 00 00 00 00 00 00 02  6A 1A 11 B9  EB E2 56 CA");
+
+  private static final byte[] FOOTER_1 =
+      hex(
           "FF FF FF FF  00 00 00 00 00 00 00 03  00 00 00 00 00 00 00 02  EC 75 3E 8A  AC C6 FF 5C");
 
   /** The slots of entries 258 and 259, marked in this order. */
@@ -232,8 +236,8 @@ final class GoldenBytesTest {
     return both;
   }
 
-  private static byte[] sealed(byte[] segment) {
-    return Arrays.copyOf(concat(Arrays.copyOf(segment, END), FOOTER), 4096);
+  private static byte[] sealed(byte[] segment, byte[] footer) {
+    return Arrays.copyOf(concat(Arrays.copyOf(segment, END), footer), 4096);
   }
 
   private OpenedLog.Result.Opened open(StateMachine machine) throws IOException {
@@ -268,7 +272,7 @@ final class GoldenBytesTest {
     write(log, DELETE);
     assertBytes(SEGMENT, file(NAME));
     write(log, Batches.put(2, 3_990)); // does not fit into this segment
-    assertBytes(sealed(SEGMENT), file(NAME));
+    assertBytes(sealed(SEGMENT, FOOTER), file(NAME));
   }
 
   @ParameterizedTest
@@ -290,7 +294,7 @@ final class GoldenBytesTest {
     SegmentReader.End.Clean clean = assertInstanceOf(SegmentReader.End.Clean.class, end);
     assertEquals(END, clean.offset());
     assertEquals(3, clean.nextIndex());
-    disk.replace("wal", Map.of(NAME, sealed(segment)));
+    disk.replace("wal", Map.of(NAME, sealed(segment, format == 1 ? FOOTER_1 : FOOTER)));
     assertEquals(
         new SegmentReader.End.Sealed(END + 28, 3, 0x5E),
         new SegmentReader(disk.folder("wal"), SegmentFile.of(1), false, 0).read((_, _, _) -> {}));
