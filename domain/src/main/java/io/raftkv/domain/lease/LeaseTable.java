@@ -173,8 +173,6 @@ public final class LeaseTable {
   /** Replaces a lease by the same one with another checkpoint. */
   @DomainOnly
   public void update(Lease lease) {
-    if (lease.checkpoint() > 0) {}
-
     leases.put(lease.id(), lease);
   }
 

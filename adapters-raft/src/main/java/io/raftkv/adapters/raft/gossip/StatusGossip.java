@@ -466,7 +466,6 @@ public final class StatusGossip {
     }
     if (identity.isInFirstGroup() && duplicates.contains(report.nodeId(), report.address())) {
       duplicates.add(report.nodeId(), report.address()); // blocked for as long as it calls
-
       return DUPLICATE
           + ": the member "
           + report.nodeId()

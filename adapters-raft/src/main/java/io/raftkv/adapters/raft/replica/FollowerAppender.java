@@ -216,10 +216,7 @@ final class FollowerAppender extends LogAppenderBase {
     try {
       while (isRunning()) {
         forgetOverdueRequests();
-        if (shouldSendAppendEntries() || (lacksCommit() && !announceCommit())) {
-          boolean onlyHeartbeat = notifyIfSnapshotNeeded();
-          sendNext(onlyHeartbeat);
-        }
+        sendIfDue();
         getLeaderState().checkHealth(getFollower());
         pause();
       }
@@ -230,6 +227,21 @@ final class FollowerAppender extends LogAppenderBase {
       }
     } finally {
       keepsUp = false;
+    }
+  }
+
+  private void sendIfDue() throws IOException, InterruptedException {
+    try {
+      if (shouldSendAppendEntries() || (lacksCommit() && !announceCommit())) {
+        boolean onlyHeartbeat = notifyIfSnapshotNeeded();
+        sendNext(onlyHeartbeat);
+      }
+    } catch (OutdatedMemberException _) {
+      // The follower counts as silent, so that this node goes on leading the others.
+      synchronized (lock) {
+        forgetRequests();
+      }
+      getFollower().getErrorState().updateErrorCount(true);
     }
   }
 

@@ -92,7 +92,7 @@ final class RaftTransport implements ServerFactory, RaftServerRpc, FollowerAppen
     }
     String tooOld = network.groups().releases().refusalOf(member.toString());
     if (tooOld != null) {
-      throw new IOException(tooOld);
+      throw new OutdatedMemberException(tooOld);
     }
     return network.connections().to(redirects.getOrDefault(address, address));
   }

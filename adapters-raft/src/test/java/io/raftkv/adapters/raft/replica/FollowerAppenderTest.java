@@ -13,9 +13,11 @@ import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
 import static org.mockito.Mockito.doAnswer;
 import static org.mockito.Mockito.doCallRealMethod;
 import static org.mockito.Mockito.doReturn;
+import static org.mockito.Mockito.doThrow;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.never;
 import static org.mockito.Mockito.spy;
+import static org.mockito.Mockito.times;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
@@ -118,6 +120,20 @@ final class FollowerAppenderTest {
     responses.getFirst().accept(null, new IOException("connection reset"));
     runOnce();
     assertEquals(List.of(ENTRY, ENTRY), sent);
+  }
+
+  /** A leader that stepped down for such a follower would leave the cluster without a leader. */
+  @Test
+  void anOutdatedFollowerCountsAsSilentUntilItIsUpgraded() throws Exception {
+    doThrow(new OutdatedMemberException("too old")).when(transport).channel(any());
+    doReturn(true).doReturn(true).doReturn(false).when(sender).isRunning();
+    sender.run();
+    assertEquals(List.of(), sent);
+    verify(sender.getFollower().getErrorState(), times(2)).updateErrorCount(true);
+
+    doReturn(channel).when(transport).channel(any());
+    runOnce();
+    assertEquals(List.of(ENTRY), sent);
   }
 
   /** Only a request with entries makes a follower say that its snapshot is further. */

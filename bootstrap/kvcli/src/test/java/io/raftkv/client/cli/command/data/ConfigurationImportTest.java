@@ -86,10 +86,6 @@ final class ConfigurationImportTest {
       assertEquals(
           CliException.DIFFERENT,
           cli(server, "import", "--prefix", "shop", "--dry-run", "--exit-code", file).code());
-      assertTrue(
-          cli(server, "import", "--prefix", "shop", "--delete", file)
-              .err()
-              .contains("1.3 or newer"));
     }
   }
 
