@@ -16,8 +16,7 @@ public sealed interface BackupReply {
    *     readable even if newer snapshots replace this one.
    * @param doubt why the snapshot may lack writes that the cluster has acknowledged: this node has
    *     no quorum. Null if the snapshot lacks none
-   * @param position the place of the snapshot in the change log; null if there is a doubt, or a
-   *     node is too old
+   * @param position the place of the snapshot in the change log; null if there is a doubt
    */
   record Opened(
       Snapshot snapshot,

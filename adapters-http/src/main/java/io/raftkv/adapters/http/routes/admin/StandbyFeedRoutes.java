@@ -104,7 +104,7 @@ public final class StandbyFeedRoutes {
     ChangePosition position = backup.position();
     if (position == null) {
       call.worker().execute(() -> IoUtils.safeClose(backup.contents()));
-      throw unavailable("another node is too old for a standby");
+      throw unavailable("a shard cannot confirm its state now; retry");
     }
     byte[] head =
         feed.codec()
