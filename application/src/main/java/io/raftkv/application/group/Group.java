@@ -261,12 +261,7 @@ public final class Group {
   /** Finds out how far back the history reaches. May wait for the disk. */
   public void measureHistory() {
     PastKeys past = stateMachine.past();
-    // Without blocks, the past of keys ends at their last transfer.
-    long floor =
-        past.floor(
-            stateMachine.history().hasBlocks()
-                ? List.of()
-                : stateMachine.ownership().ownedRanges().parts());
+    long floor = past.floor(List.of());
     if (floor != historyReach.floor() || !historyReach.isKnown()) {
       try {
         historyReach = new HistoryReach(past.reachedMillis(Math.max(1, floor)), floor);

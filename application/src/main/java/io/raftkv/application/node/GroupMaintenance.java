@@ -76,16 +76,11 @@ public final class GroupMaintenance {
 
   private void logEarlyEnd(StateMachine state) {
     ChangeHistory history = state.history();
-    if (state.ownership().journal().pollRelease() && !history.hasBlocks()) {
-      log.info(
-          getClass(),
-          "the history of the keys that have moved to another shard has ended early: this node"
-              + " keeps it in the heap");
-    }
+
     EarlyEnd why = history.pollEarlyEnd();
     if (why != null) {
       String line = "the history before revision " + history.readFloor() + " has ended early: ";
-      if (why == EarlyEnd.COMPACTION || why == EarlyEnd.SNAPSHOT) {
+      if (why == EarlyEnd.SNAPSHOT) {
         log.info(getClass(), line + reason(why));
       } else {
         log.warn(getClass(), line + reason(why));
@@ -98,11 +93,10 @@ public final class GroupMaintenance {
       case REQUEST ->
           "POST /admin/compact, POST /admin/erase or a defragmentation asked for that, in this"
               + " cluster or at its primary";
-      case COMPACTION -> "it was compacted, and this node keeps it in the heap";
+
       case PERIODIC_ERASURE -> "clients had compacted it more than storage.erase_interval ago";
       case SNAPSHOT ->
-          "this node has loaded a snapshot without it, at its start or from its leader; with values"
-              + " on disk (storage.disk_quota_bytes), a node's snapshots keep it";
+          "this node has loaded a snapshot without it, at its start or from its leader";
       case DISK -> "the disk is short of room";
       case REVISION_JUMP ->
           "the revisions have jumped, after a restore, a forced promotion, a standby's new copy, a"
@@ -134,7 +128,7 @@ public final class GroupMaintenance {
       return "raise storage.history_revisions";
     }
     String heap = "storage.history_bytes, with a heap of eight times as much";
-    return group.stateMachine().history().hasBlocks()
+    return group.stateMachine().storesValues()
         ? "raise storage.disk_quota_bytes, since the history gets half as much disk and what the keys"
             + " leave; if that does not help, raise "
             + heap

@@ -45,7 +45,7 @@ record PastReads(
   /** Returns the reads of the keys before a transfer; null unless this group has released them. */
   static @Nullable PastReads before(Arrival arrival, StateMachine state, Executor disk) {
     TransferJournal.Entry left = state.ownership().journal().find(arrival.transfer(), false);
-    return left == null || left.revision() > state.view().revision() || !state.history().hasBlocks()
+    return left == null || left.revision() > state.view().revision()
         ? null
         : new PastReads(state, disk, arrival.retained(), arrival, left.revision() - 1);
   }
@@ -93,10 +93,7 @@ record PastReads(
   @Nullable Arrival arrivalAt(long floor, PastKeys past, List<KeyRange> ranges) {
     long kept = groupFloor(past);
     TransferJournal.Entry came = lastTransfer(kept, ranges);
-    if (came == null
-        || !came.incoming()
-        || came.revision() != floor
-        || !state.history().hasBlocks()) {
+    if (came == null || !came.incoming() || came.revision() != floor) {
       return null;
     }
     // A new shard goes on with the revisions of its source.

@@ -30,7 +30,6 @@ final class CatchUp {
   private final WatchReads.Buffer ahead;
   private ChangeHistory history;
   private ChangeFilter filter;
-  private @Nullable Changes begun; // without blocks, the next write may drop a large revision
   private int skipped; // in the heap, beyond what the shown changes are worth
   private long sharesUpTo; // the newest revision at the time when it had skipped too many
 
@@ -40,11 +39,6 @@ final class CatchUp {
     this.ahead = ahead;
     this.history = stateMachine.history();
     this.filter = new ChangeFilter(watch.query, watch.ranges());
-  }
-
-  /** Makes sure that the watch can finish a revision of which it has sent a part. */
-  void keep(Changes whole) {
-    begun = history.hasBlocks() ? null : whole;
   }
 
   /**
@@ -126,25 +120,21 @@ final class CatchUp {
 
   private @Nullable Step nextChanges(long upTo) {
     Position at = watch.position();
-    Changes changes =
-        begun != null && begun.revision() == at.revision() ? begun : history.cached(at.revision());
+    Changes changes = history.cached(at.revision());
     if (changes != null && !sharesRead(at)) {
       Step step = filter.step(changes, at.offset());
       if (!canTake(step)) {
         return null;
       }
       countSkipped(step, upTo);
-      begun = null;
-      if (step.next().offset() > 0) {
-        keep(changes);
-      }
+
       return step;
     }
     long afterBump = history.afterBump(at.revision());
     if (afterBump > at.revision()) {
       return new Step(null, new Position(afterBump, 0), 0);
     }
-    if (!history.hasBlocks() || at.revision() <= history.floor()) {
+    if (at.revision() <= history.floor()) {
       return stay(end(null));
     }
     if (watch.isReady()) {
@@ -165,10 +155,7 @@ final class CatchUp {
 
   /** Returns whether the watch shows so little that a read for many watches is cheaper. */
   private boolean sharesRead(Position at) {
-    return at.revision() <= sharesUpTo
-        && ahead.hasCompany()
-        && history.hasBlocks()
-        && at.revision() > history.floor();
+    return at.revision() <= sharesUpTo && ahead.hasCompany() && at.revision() > history.floor();
   }
 
   private void readAhead(long upTo) {
@@ -192,7 +179,7 @@ final class CatchUp {
     if (part != null) {
       return stay(part);
     }
-    if (!history.hasBlocks() || initial.revision() < stateMachine.compacted()) {
+    if (initial.revision() < stateMachine.compacted()) {
       return stay(end(null));
     }
     PastKeys past = stateMachine.past();

@@ -239,7 +239,7 @@ final class WatchLoop {
       if (signal.hasMore()) {
         watch.advance(signal.of().revision(), signal.positions().getLast() + 1);
         fallBehind(watch);
-        sourceOf(watch).keep(signal.of());
+
         later.execute(() -> resume(watch));
       } else {
         watch.advance(signal.of().revision() + 1, 0);

@@ -74,11 +74,6 @@ public class ForwardingSnapshotStore implements SnapshotStore {
   }
 
   @Override
-  public boolean keepsHistory() {
-    return delegate.keepsHistory();
-  }
-
-  @Override
   public InputStream read(boolean withHistory) throws IOException {
     return delegate.read(withHistory);
   }

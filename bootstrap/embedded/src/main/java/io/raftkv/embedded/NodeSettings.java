@@ -1,6 +1,7 @@
 package io.raftkv.embedded;
 
 import io.raftkv.application.port.backup.BackupStore;
+import io.raftkv.application.port.log.ReplicatedLog;
 import io.raftkv.application.port.log.SnapshotStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,6 +17,8 @@ final class NodeSettings {
   private static final String ID = "raft.node_id";
   private static final String RAFT = "raft.enabled";
   private static final String ADDRESS = "raft.raft_addr";
+
+  private static final String DISK_QUOTA = "storage.disk_quota_bytes";
 
   private NodeSettings() {}
 
@@ -45,6 +48,10 @@ final class NodeSettings {
         }
         settings.put(RAFT, "true");
       }
+      if (adapters.has(name, ReplicatedLog.class)
+          && !own.getOrDefault(RAFT, settings.get(RAFT)).equals("true")) {
+        settings.put(DISK_QUOTA, "0"); // the test's log may replace the one that opens value files
+      }
       settings.putAll(own);
       nodes.add(settings);
     }
@@ -62,8 +69,7 @@ final class NodeSettings {
 
   /** Returns whether the node is in a cluster, or keeps values on disk. */
   static boolean needsOwnLog(List<String> flags) {
-    return flags.contains("--" + RAFT + "=true")
-        || flags.stream().anyMatch(flag -> flag.matches("--storage.disk_quota_bytes=[1-9].*"));
+    return flags.contains("--" + RAFT + "=true") || !flags.contains("--" + DISK_QUOTA + "=0");
   }
 
   private static List<String> flags(Map<String, String> settings) {

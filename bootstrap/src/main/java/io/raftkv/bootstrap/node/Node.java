@@ -51,7 +51,6 @@ public final class Node implements LocalServer {
   private final LazyPasswordHasher passwords;
   private final SecurityGuard security;
   private final NodeEncryption encryption;
-  private final NodeValues values;
   private final Group group;
   private final DataDirectory directory;
   private final GroupLogs logs;
@@ -84,7 +83,6 @@ public final class Node implements LocalServer {
       LazyPasswordHasher passwords,
       SecurityGuard security,
       NodeEncryption encryption,
-      NodeValues values,
       Group group,
       DataDirectory directory,
       GroupLogs logs,
@@ -105,7 +103,6 @@ public final class Node implements LocalServer {
     this.passwords = passwords;
     this.security = security;
     this.encryption = encryption;
-    this.values = values;
     this.group = group;
     this.directory = directory;
     this.logs = logs;
@@ -169,7 +166,7 @@ public final class Node implements LocalServer {
       if (unreadable != null) {
         return unreadable;
       }
-      values.prepare();
+
       security.prepare();
       return switch (group.start()) {
         case LogStart.Refused(String reason) -> {
@@ -179,7 +176,7 @@ public final class Node implements LocalServer {
         case LogStart.Ready ready -> {
           boolean isAlone = !configuration.value(Settings.RAFT_ENABLED);
           encryption.started(isAlone);
-          values.started();
+
           if (isAlone) {
             StartRules.markLog(directory);
           }

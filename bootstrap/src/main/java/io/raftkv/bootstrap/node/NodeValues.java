@@ -1,8 +1,7 @@
 package io.raftkv.bootstrap.node;
 
 import io.raftkv.adapters.storage.directory.DataDirectory;
-import io.raftkv.adapters.storage.disk.NioFolder;
-import io.raftkv.adapters.storage.offline.inspect.FolderUsage;
+import io.raftkv.adapters.storage.offline.inspect.FolderRoom;
 import io.raftkv.adapters.storage.value.GroupValues;
 import io.raftkv.adapters.storage.value.ReadAhead;
 import io.raftkv.adapters.storage.value.ValueEnvironment;
@@ -19,14 +18,13 @@ import io.raftkv.bootstrap.time.SystemScheduler;
 import io.raftkv.domain.key.StoredValue;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
-/** The place of this node's large values, as the settings and the data folder say. */
+/** The place of this node's large values, as the settings say. */
 @Singleton
 public final class NodeValues implements StoredValues {
   private static final Logger LOG = LogManager.getLogger(NodeValues.class);
@@ -41,24 +39,21 @@ public final class NodeValues implements StoredValues {
   private static final int FILES_MIN = 64;
 
   private final ValueEnvironment environment;
-  private final Path dataFolder;
-  private final boolean isFolderNew;
   private final boolean defragKeepsHistory;
   private final StoreBudget budget;
   private final ErasureState erasures;
 
   @Inject
   NodeValues(Configuration configuration, DataDirectory directory, HeapBudget heap) {
-    dataFolder = configuration.value(Settings.DATA_DIR);
+    Path dataFolder = configuration.value(Settings.DATA_DIR);
     erasures =
         new ErasureState(
             new ErasureFile(dataFolder, configuration.raftFolder()), new Log4jServerLog());
-    FolderUsage usage = FolderUsage.of(directory, configuration.raftFolder());
-    isFolderNew = usage.isNew();
+
     defragKeepsHistory = configuration.value(Settings.DEFRAG_KEEPS_HISTORY);
     budget =
         StoreBudget.of(
-            configuration, heap, isFolderNew, usage.hadValuesOnDisk(), usage.roomBytes());
+            configuration, heap, FolderRoom.bytes(directory, configuration.raftFolder()));
     environment =
         !budget.isOnDisk()
             ? ValueEnvironment.off()
@@ -81,22 +76,6 @@ public final class NodeValues implements StoredValues {
 
   public StoreBudget budget() {
     return budget;
-  }
-
-  /**
-   * Marks a new folder before it gets a log. After a crash it would otherwise count as an old one.
-   */
-  void prepare() throws IOException {
-    if (hasFiles() && isFolderNew) {
-      NioFolder.mark(dataFolder.resolve(DataDirectory.VALUES_ON_DISK));
-    }
-  }
-
-  /** Marks a used folder only once its log is open, since a refused start must not change it. */
-  void started() throws IOException {
-    if (hasFiles() && !isFolderNew) {
-      NioFolder.mark(dataFolder.resolve(DataDirectory.VALUES_ON_DISK));
-    }
   }
 
   @Override

@@ -81,12 +81,7 @@ final class StartupLog {
           "this node has no data, and waits until it is added to a cluster; if it is listed as a"
               + " started member there, remove it first");
     }
-    if (budget.mode() == StoreBudget.Mode.HEAP_BY_FOLDER) {
-      LOG.info(
-          "all values stay in the heap, as in this folder's earlier runs; set"
-              + " storage.disk_quota_bytes to keep large values on disk, in a format that"
-              + " versions before 1.0.0 cannot read");
-    }
+
     if (TransitionSettings.allowsPlain(configuration)) {
       LOG.warn(
           "tls.allow_plain is set: all ports also accept plain connections, even from nodes without"

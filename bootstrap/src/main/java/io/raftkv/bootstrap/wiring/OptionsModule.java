@@ -23,7 +23,6 @@ import io.raftkv.bootstrap.node.BufferLimits;
 import io.raftkv.bootstrap.node.NodeValues;
 import io.raftkv.domain.mvcc.Retention;
 import jakarta.inject.Singleton;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 
@@ -71,7 +70,7 @@ interface OptionsModule {
         configuration.value(Settings.NODE_ID),
         configuration.value(ShardSettings.ZONE),
         new Retention(
-            configuration.historyRevisions(values.hasFiles()),
+            configuration.historyRevisions(),
             values.budget().historyBytes(),
             heap.imageBytes(),
             values.budget().blockBytes()),
@@ -106,8 +105,8 @@ interface OptionsModule {
         SHARD_BATCH_BYTES,
         heap.limit(HeapBudget.Buffer.WATCH_READS),
         heap.limit(HeapBudget.Buffer.FETCHES),
-        configuration.historyRetention(values.hasFiles()),
-        values.hasFiles() ? configuration.value(Settings.ERASE_INTERVAL) : Duration.ZERO,
+        configuration.historyRetention(),
+        configuration.value(Settings.ERASE_INTERVAL),
         configuration.electionTimeout(),
         FairnessOptions.of(
             Runtime.getRuntime().availableProcessors(),

@@ -12,8 +12,16 @@ import org.jspecify.annotations.Nullable;
 public interface BlockStore {
   HistoryCodec codec();
 
-  /** Returns the size from which a value is not copied into a block. All replicas use the same. */
+  /**
+   * Returns the size from which a value is not copied into a block. Replicas with files use the
+   * same.
+   */
   int attachedBytes();
+
+  /** Returns whether the blocks stay in the heap. They then copy values of any size. */
+  default boolean isInHeap() {
+    return false;
+  }
 
   /** Returns the value to keep for these bytes. It stays in the heap until {@link #writeBlock}. */
   Value keepBlock(Value bytes);
@@ -26,7 +34,7 @@ public interface BlockStore {
 
   /** A store of values that may take the blocks of the history, too. */
   interface Source extends ValueStore {
-    /** Returns the store of the blocks; null if the history stays in the heap. */
+    /** Returns the store of the blocks; null if the records are never packed. */
     default @Nullable BlockStore blocks() {
       return null;
     }

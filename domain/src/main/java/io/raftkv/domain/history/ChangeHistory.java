@@ -19,8 +19,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of one group, within its {@link Retention}. With a {@link BlockStore}, a {@link
- * HistoryPacker} moves them into blocks; otherwise they stay in the heap.
+ * The records of one group, within its {@link Retention}. A {@link HistoryPacker} moves them into
+ * blocks.
  *
  * <p>Thread-safe. No method waits for the disk; a {@link HistoryReader} does. Readers must ignore
  * revisions above the published view's.
@@ -54,7 +54,8 @@ public final class ChangeHistory {
   /**
    * Creates an empty history.
    *
-   * @param store null to keep all records in the heap
+   * @param store null for a state that no node serves, as in a dry run. Its records are never
+   *     packed
    */
   @DomainOnly
   public ChangeHistory(Supplier<Retention> limits, @Nullable BlockStore store, Mark beginning) {
@@ -73,7 +74,7 @@ public final class ChangeHistory {
   }
 
   /** Returns whether records go into blocks. */
-  public boolean hasBlocks() {
+  boolean hasBlocks() {
     return store != null;
   }
 
@@ -115,21 +116,19 @@ public final class ChangeHistory {
   }
 
   /**
-   * Keeps the version that a transfer is about to replace. Without blocks, the past of moved keys
-   * cannot be read, and only a value that an earlier record holds is counted. Apply thread only.
+   * Keeps the version that a transfer is about to replace. Apply thread only.
    *
    * @param replaced null if the key is absent
    */
   @DomainOnly
   public synchronized void addMoved(Key key, @Nullable VersionedValue replaced) {
-    if (hasBlocks() || (replaced != null && at(replaced.modRevision()) != null)) {
-      VersionedValue none = VersionedValue.tombstone(end.revision(), null);
-      KeyChange change = new KeyChange(KeyChange.Kind.DELETE, key, none, false, replaced);
-      append(
-          HistoryRecord.Kind.MOVED,
-          new Changes(end.revision(), end.index(), 0, end.millis(), List.of(change)),
-          List.of());
-    }
+
+    VersionedValue none = VersionedValue.tombstone(end.revision(), null);
+    KeyChange change = new KeyChange(KeyChange.Kind.DELETE, key, none, false, replaced);
+    append(
+        HistoryRecord.Kind.MOVED,
+        new Changes(end.revision(), end.index(), 0, end.millis(), List.of(change)),
+        List.of());
   }
 
   private void append(HistoryRecord.Kind kind, Changes changes, List<ChangeEvent> events) {

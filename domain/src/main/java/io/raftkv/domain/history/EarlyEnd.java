@@ -4,8 +4,7 @@ package io.raftkv.domain.history;
 public enum EarlyEnd {
   /** An admin has asked for it, here or at the primary. */
   REQUEST,
-  /** A compaction has ended a history that lies in the heap. */
-  COMPACTION,
+
   /** The periodic erasure has dropped what clients had compacted. */
   PERIODIC_ERASURE,
   /** The disk was short of room. */

@@ -24,6 +24,15 @@ record HistoryBlock(
     return new HistoryBlock(from, to, leastPrepared, other, attachments);
   }
 
+  /** Returns the block with its bytes and its attachments in the heap. May wait for the disk. */
+  HistoryBlock inHeap() {
+    List<HistoryPart.Attachment> read =
+        attachments.stream()
+            .map(one -> new HistoryPart.Attachment(one.offset(), one.value().inMemory()))
+            .toList();
+    return new HistoryBlock(from, to, leastPrepared, value.inMemory(), read);
+  }
+
   /** Returns what the block counts as in the {@link Retention}. */
   long bytes() {
     long bytes = MemoryEstimate.inHistory(value, OVERHEAD_BYTES);

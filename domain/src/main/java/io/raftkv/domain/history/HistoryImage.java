@@ -26,7 +26,7 @@ public final class HistoryImage {
     this.index = index;
   }
 
-  /** Returns whether there is nothing to store, as for any history in the heap. */
+  /** Returns whether there is nothing to store. */
   public boolean isEmpty() {
     return blocks.isEmpty() && index.pending().isEmpty();
   }

@@ -142,7 +142,8 @@ public final class HistoryRepair {
 
   /** Returns the block that another replica names; null if this history lacks its beginning. */
   public @Nullable Value copy(Key name) {
-    if (!history.hasBlocks() || name.size() != NAME_BYTES) {
+    // In the heap, the copy would have to hold all values that the other replica has attached.
+    if (history.store().isInHeap() || name.size() != NAME_BYTES) {
       return null;
     }
     ByteBuffer numbers = name.asReadOnlyBuffer();

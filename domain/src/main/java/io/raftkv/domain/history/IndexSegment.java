@@ -43,6 +43,15 @@ record IndexSegment(long from, long to, long weight, int level, List<HistoryPart
     return new IndexSegment(from, to, weight, level, pages);
   }
 
+  /** Returns the segment with its pages in the heap. May wait for the disk. */
+  IndexSegment inHeap() {
+    List<HistoryPart.Page> read =
+        pages.stream()
+            .map(one -> new HistoryPart.Page(one.first(), one.value().inMemory()))
+            .toList();
+    return new IndexSegment(from, to, weight, level, read);
+  }
+
   /** Returns what the segment counts as in the {@link Retention}. */
   long bytes() {
     long bytes = OVERHEAD_BYTES;

@@ -57,6 +57,12 @@ final class PackedHistory {
     return true;
   }
 
+  /** Replaces the blocks, attachments and pages that lie in files by copies in the heap. */
+  void readIntoHeap() {
+    List.copyOf(blocks).forEach(block -> replace(block.inHeap()));
+    segments.forEach(segment -> put(segment.inHeap()));
+  }
+
   void removeFirst() {
     HistoryBlock oldest = blocks.removeFirst();
     bytes -= oldest.bytes();

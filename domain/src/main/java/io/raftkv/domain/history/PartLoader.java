@@ -2,6 +2,7 @@ package io.raftkv.domain.history;
 
 import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.key.StoredValue;
+import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.ownership.TransferJournal;
@@ -10,10 +11,15 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Builds a history from the parts in a snapshot, and reads none of its blocks. Not thread-safe. */
+/**
+ * Builds a history from the parts in a snapshot, and decodes none of its blocks. The snapshot may
+ * be of a node with far more room, so blocks beyond the limit go as later ones come. Not
+ * thread-safe.
+ */
 @DomainOnly
 public final class PartLoader {
   private final BlockStore store;
+  private final Supplier<Retention> limits;
   private final TransferJournal transfers;
   private final PackedHistory packed = new PackedHistory();
   private final List<HistoryPart.Attachment> attachments = new ArrayList<>();
@@ -21,8 +27,10 @@ public final class PartLoader {
   private HistoryPart.@Nullable Beginning beginning;
   private Mark end = Mark.beginning(0, 0, 0);
   private long indexed;
+  private boolean hasDropped;
 
-  public PartLoader(BlockStore store, TransferJournal transfers) {
+  public PartLoader(BlockStore store, Supplier<Retention> limits, TransferJournal transfers) {
+    this.limits = limits;
     this.store = store;
     this.transfers = transfers;
   }
@@ -47,17 +55,28 @@ public final class PartLoader {
         require(to.position() > end.position() && to.revision() >= end.revision());
         packed.add(new HistoryBlock(end, to, leastPrepared, kept(value), attachments));
         attachments.clear();
+        dropSurplus();
         end = to;
       }
       case HistoryPart.Page page -> pages.add(page);
       case HistoryPart.Segment(long to, long weight, int level) -> {
-        require(
-            indexed < to
-                && to <= end.position()
-                && packed.put(new IndexSegment(indexed, to, weight, level, pages)));
+        require(indexed < to && to <= end.position());
+        // The blocks of the segment may have been dropped.
+        require(packed.put(new IndexSegment(indexed, to, weight, level, pages)) || hasDropped);
+        dropSurplus();
         pages.clear();
         indexed = to;
       }
+    }
+  }
+
+  /** Bounds the blocks that would lie in the heap. Those in files take little memory. */
+  private void dropSurplus() {
+    while (store.isInHeap()
+        && !packed.blocks().isEmpty()
+        && packed.bytes() > limits.get().blockBytes()) {
+      packed.removeFirst();
+      hasDropped = true;
     }
   }
 
@@ -78,7 +97,7 @@ public final class PartLoader {
   }
 
   /** Returns the history; null if there was none, or if it does not lead to this revision. */
-  public @Nullable ChangeHistory finish(Supplier<Retention> limits, long revision) {
+  public @Nullable ChangeHistory finish(long revision) {
     HistoryPart.Beginning first = beginning;
     if (first == null
         || end.revision() != revision
@@ -86,6 +105,13 @@ public final class PartLoader {
         || indexed != end.position()
         || Math.max(first.floor(), first.readFloor()) > revision) {
       return null;
+    }
+    if (store.isInHeap()) {
+      try {
+        packed.readIntoHeap(); // the node has had value files, which it will remove
+      } catch (UnreadableValueException _) {
+        return null; // a start goes on without its history, and logs that
+      }
     }
     ChangeHistory history = new ChangeHistory(limits, store, packed, end);
     history.dropUpTo(first.floor());

@@ -38,9 +38,7 @@ public final class KeySpace {
   /** The approximate memory for a superseded version besides its value and key, in bytes. */
   private static final int VERSION_OVERHEAD_BYTES = 160;
 
-  /**
-   * The most tombstones that scans must step over if the history's blocks have the old versions.
-   */
+  /** The most tombstones that scans must step over, since the history has the old versions. */
   private static final int CACHED_TOMBSTONES = 10_000;
 
   private final VersionTree newest;

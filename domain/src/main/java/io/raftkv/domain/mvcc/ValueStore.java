@@ -15,11 +15,6 @@ public interface ValueStore {
     return Integer.MAX_VALUE;
   }
 
-  /** Returns whether snapshots hold the history, whose large values lie here. Thread-safe. */
-  default boolean keepsHistory() {
-    return false;
-  }
-
   /**
    * Returns the value to keep in a new version: a new {@link StoredValue} if it is large enough.
    * Waits for the disk only if the given value is not in memory.

@@ -6,7 +6,6 @@ import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.shard.RangeTransfer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +18,6 @@ public final class TransferJournal {
   /** The number of entries to remember. No watch can be resumed before the oldest. */
   private static final int ENTRIES_MAX = 1_000;
 
-  private final AtomicBoolean hasReleased = new AtomicBoolean();
   private volatile long lastIngest = -1;
   private volatile Entries entries = new Entries(List.of(), 0, 0);
 
@@ -71,12 +69,6 @@ public final class TransferJournal {
   @DomainOnly
   public void released(RangeTransfer transfer, KeyRange range, long revision) {
     add(new Entry(transfer, range, false, revision + 1)); // the group leaves the next revision out
-    hasReleased.set(true);
-  }
-
-  /** Returns whether a range has left since the previous call. */
-  public boolean pollRelease() {
-    return hasReleased.getAndSet(false);
   }
 
   /** Notes that keys of another group have replaced versions here, with their history. */

@@ -166,7 +166,7 @@ public final class StateImage implements StateSource, OwnedKeys {
     return clients;
   }
 
-  /** Returns the history that has led to this state, if it has blocks. */
+  /** Returns the history that has led to this state. */
   public HistoryImage history() {
     return blocks;
   }

@@ -56,7 +56,7 @@ public final class StateLoader extends StateCheck {
     this.values = values;
     this.retention = retention;
     this.blocks = blocks;
-    parts = blocks == null ? null : new PartLoader(blocks, ownership.journal());
+    parts = blocks == null ? null : new PartLoader(blocks, retention, ownership.journal());
     keySpace = new KeySpace(retention, hash);
     keys = new KeyLoader(keySpace);
     history = new HistoryLoader(keySpace, retention, values);
@@ -112,7 +112,7 @@ public final class StateLoader extends StateCheck {
 
   @Override
   public void add(HistoryEntry entry) {
-    if (values.keepsHistory()) {
+    if (blocks != null) {
       keys.flush();
       history.add(entry);
     }
@@ -149,7 +149,7 @@ public final class StateLoader extends StateCheck {
     keys.flush();
     List<Changes> undone = history.finish(at.revision());
     keySpace.compactTo(compacted());
-    ChangeHistory packed = parts == null ? null : parts.finish(retention, at.revision());
+    ChangeHistory packed = parts == null ? null : parts.finish(at.revision());
     if (packed != null) {
       return packed;
     }

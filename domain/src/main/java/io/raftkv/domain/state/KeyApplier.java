@@ -12,7 +12,6 @@ import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.hash.StateHash;
 import io.raftkv.domain.history.BlockStore;
 import io.raftkv.domain.history.ChangeHistory;
-import io.raftkv.domain.history.EarlyEnd;
 import io.raftkv.domain.history.HistoryImage;
 import io.raftkv.domain.history.HistoryPacker;
 import io.raftkv.domain.history.HistoryRecord;
@@ -120,9 +119,7 @@ final class KeyApplier {
   }
 
   private static HistoryPacker packerOf(ChangeHistory history, KeySpace keySpace) {
-    if (history.hasBlocks()) {
-      keySpace.cacheWithin(history::versionLimits);
-    }
+    keySpace.cacheWithin(history::versionLimits);
     return new HistoryPacker(history, keySpace);
   }
 
@@ -288,10 +285,7 @@ final class KeyApplier {
     compacted = compact.revision();
     journal.add(new ChangeEvent.Compacted(compacted));
     keySpace.compactTo(compacted);
-    if (!history.hasBlocks()) {
-      // The heap is too scarce for what clients have given up.
-      history.dropBefore(compacted, EarlyEnd.COMPACTION);
-    }
+
     return new Outcome.Compacted(compacted);
   }
 

@@ -286,7 +286,7 @@ public final class ReplicaEventHandler implements ReplicaEvents {
     try (InputStream in =
         peers.snapshot(
             leader,
-            new PeerMessage.FetchSnapshot(clusterId, firstIndex - 1, snapshots.keepsHistory()),
+            new PeerMessage.FetchSnapshot(clusterId, firstIndex - 1, true),
             () -> current.term() == term)) {
       AppliedState view = snapshots.adopt(in);
       observer.installed(System.nanoTime() - began);

@@ -60,9 +60,6 @@ public record DataDirectory(
   /** The folder with the wrapped data keys of an encrypted node. */
   public static final String KEYRING = "keyring";
 
-  /** The empty file in a folder that has run with values on disk. */
-  public static final String VALUES_ON_DISK = "values-on-disk";
-
   /** The empty file in a folder whose standalone server has a log. It outlasts an unmounted log. */
   public static final String HAS_LOG = "has-wal";
 
@@ -293,7 +290,8 @@ public record DataDirectory(
               .filter(name -> !SnapshotFolder.isUnfinished(name))
               .map(entry::concat);
       // A data folder may be the root of a file system, where ext4 creates lost+found.
-      case "lost+found/", KEYRING + "/", RESTORING + "/", VALUES_ON_DISK -> Stream.empty();
+      case "lost+found/", KEYRING + "/", RESTORING + "/" -> Stream.empty();
+      case "values-on-disk" -> Stream.empty(); // an empty mark of the releases up to 1.3.0
       case SHARDS + "/" -> has(RESTORING + "/") ? Stream.empty() : Stream.of(entry);
       default -> entry.startsWith(SECURITY) ? Stream.empty() : Stream.of(entry);
     };

@@ -178,7 +178,7 @@ public final class MemberSnapshots implements SnapshotStore {
       return;
     }
     long last = stored.getFirst().index();
-    if (allowsMissingValues && values.keepsHistory()) {
+    if (allowsMissingValues && values.writesFiles()) {
       long complete = files.newestWithAllFiles();
       // The node's own log is the safer source, since the other members may lack the same file.
       if (complete < last && !entries.reachBackTo(complete + 1, last, Long.MAX_VALUE)) {
@@ -308,11 +308,6 @@ public final class MemberSnapshots implements SnapshotStore {
   @Override
   public long valueFileBytes() {
     return values.bytesInUse();
-  }
-
-  @Override
-  public boolean keepsHistory() {
-    return values.keepsHistory();
   }
 
   @Override

@@ -15,9 +15,10 @@ import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rebuilds the MVCC history at a start: loads the older of the two snapshots, and applies the log
- * up to the newest one. Then watches and reads can begin before the newest snapshot, as if the node
- * had not been restarted.
+ * Rebuilds the history at a start if the newest snapshot lacks it, as that of a release with all
+ * values in the heap does: loads the older of the two snapshots, and applies the log up to the
+ * newest one. Then watches and reads can begin before the newest snapshot, as if the node had not
+ * been restarted.
  *
  * <p>The newest snapshot still decides. Its checksums are verified, and the state must be equal to
  * the one that its header describes. Otherwise the snapshot itself is loaded.

@@ -46,7 +46,7 @@ public final class SnapshotAdoption {
   public Adopted ofPeer(InputStream from) throws IOException, MalformedBytesException {
     SnapshotReader reader = new SnapshotReader(from).open(SnapshotReader.WITHOUT_FILES);
     Adopted adopted =
-        snapshots.values().keepsHistory()
+        snapshots.values().writesFiles()
             ? storeWithValueFiles(reader)
             : store(reader, reader.beginning(), false);
     folder.sync();

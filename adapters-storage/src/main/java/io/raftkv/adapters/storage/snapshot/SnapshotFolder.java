@@ -242,9 +242,7 @@ public final class SnapshotFolder {
    */
   public boolean loadsHistorySince(Stored stored, @Nullable Stored older)
       throws IOException, MalformedSnapshotException, UnreadableBytesException {
-    if (!values.keepsHistory()) {
-      return false;
-    }
+
     Contents contents = beginning(stored).contents();
     // Without moves of keys, only a compaction or a limit ends the history, and would do so again.
     return contents.hasBlocks()

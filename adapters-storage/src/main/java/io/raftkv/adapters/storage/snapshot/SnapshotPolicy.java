@@ -2,7 +2,6 @@ package io.raftkv.adapters.storage.snapshot;
 
 import io.raftkv.application.batching.Adaptation;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
@@ -61,7 +60,7 @@ final class SnapshotPolicy {
   private static final long SNAPSHOT_BYTES_MIN = 512 << 10;
 
   private final IntSupplier groups;
-  private final BooleanSupplier keepsHistory;
+
   private final LongSupplier nanos;
   private long startedNanos; // of the current interval
   private final DoubleSupplier random;
@@ -83,21 +82,18 @@ final class SnapshotPolicy {
    * @param every the number of writes after which a snapshot is due, if it is worthwhile; 0 to go
    *     by the size of the log
    * @param groups supplies the number of groups on this node, which share that size
-   * @param keepsHistory tells whether the history is in files. A history in the heap begins at the
-   *     older snapshot, so a start replays two intervals, and short intervals would cut it.
    * @param addedValueBytes supplies the bytes that this process has written to value files
    * @param random supplies numbers from 0 to 1; unused if {@code every} is set
    */
   SnapshotPolicy(
       long every,
       IntSupplier groups,
-      BooleanSupplier keepsHistory,
       LongSupplier addedValueBytes,
       DoubleSupplier random,
       LongSupplier nanos) {
     this.every = every;
     this.groups = groups;
-    this.keepsHistory = keepsHistory;
+
     this.nanos = nanos;
     startedNanos = nanos.getAsLong();
     this.addedValueBytes = addedValueBytes;
@@ -166,7 +162,6 @@ final class SnapshotPolicy {
    */
   private boolean isDueByAge() {
     return every == 0
-        && keepsHistory.getAsBoolean()
         && weight() >= LOG_PER_CHEAP_SNAPSHOT * Math.max(SNAPSHOT_BYTES_MIN, newestBytes)
         && (double) TimeUnit.NANOSECONDS.toSeconds(nanos.getAsLong() - startedNanos)
             >= factor * OLD_SECONDS;
@@ -177,12 +172,12 @@ final class SnapshotPolicy {
   }
 
   private boolean hasManyWrites() {
-    int parts = groups.getAsInt() * (keepsHistory.getAsBoolean() ? 1 : 2);
+
     boolean isEnough =
         every > 0
             ? writesSince >= every
             : (double) weight()
-                >= factor * (double) Math.max(PART_BYTES_MIN, SHORT_LOG_BYTES / parts);
+                >= factor * (double) Math.max(PART_BYTES_MIN, SHORT_LOG_BYTES / groups.getAsInt());
     return isEnough && (isWorthwhile() || valueBytesSince >= worthwhileValueBytes());
   }
 

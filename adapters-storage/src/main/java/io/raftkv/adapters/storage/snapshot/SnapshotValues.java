@@ -121,7 +121,7 @@ public final class SnapshotValues {
   Listed list() throws IOException {
     Listed listed = new Listed(new ArrayList<>(), new ArrayList<>());
     // A new file must not get the number of a missing one, even if all are missing.
-    if (values.keepsHistory() || hasValueFiles()) {
+    if (values.writesFiles() || hasValueFiles()) {
       for (Stored stored : snapshots.newestFirst()) {
         try {
           listed.extents().addAll(snapshots.valueFiles(stored));

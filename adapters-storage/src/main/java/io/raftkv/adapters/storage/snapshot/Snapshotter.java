@@ -82,12 +82,8 @@ public final class Snapshotter {
     this.log = log;
     policy =
         new SnapshotPolicy(
-            every,
-            groups,
-            () -> snapshots.values().keepsHistory(),
-            () -> snapshots.values().addedBytes(),
-            Math::random,
-            System::nanoTime);
+            every, groups, () -> snapshots.values().addedBytes(), Math::random, System::nanoTime);
+
     this.observer = observer;
     this.state = state;
     this.executor = executor;

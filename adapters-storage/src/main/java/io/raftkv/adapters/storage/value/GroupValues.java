@@ -119,14 +119,14 @@ public final class GroupValues implements ValueLog {
     return environment.options.thresholdBytes();
   }
 
-  @Override
-  public boolean keepsHistory() {
+  /** Returns whether large values, and the blocks of the history, go to files. */
+  public boolean writesFiles() {
     return !environment.options.equals(ValueOptions.OFF);
   }
 
   @Override
-  public @Nullable BlockStore blocks() {
-    return keepsHistory() ? new ValueBlocks(environment, () -> parts().queue()) : null;
+  public BlockStore blocks() {
+    return writesFiles() ? new ValueBlocks(environment, () -> parts().queue()) : new HeapBlocks();
   }
 
   @Override

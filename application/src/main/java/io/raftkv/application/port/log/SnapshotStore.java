@@ -103,9 +103,6 @@ public interface SnapshotStore {
     return 0;
   }
 
-  /** Returns whether these snapshots hold the history, and so should one from elsewhere. */
-  boolean keepsHistory();
-
   /**
    * Opens the newest snapshot, to be sent elsewhere. The stream stays readable when newer snapshots
    * replace this one.

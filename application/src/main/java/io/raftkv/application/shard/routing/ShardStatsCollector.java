@@ -419,12 +419,10 @@ public final class ShardStatsCollector {
   }
 
   private static List<Long> merges(StateMachine state) {
-    return !state.history().hasBlocks()
-        ? List.of()
-        : state.ownership().journal().after(state.history().readFloor(), KeyRange.ALL).stream()
-            .map(TransferJournal.Entry::transfer)
-            .filter(RangeTransfer::back)
-            .map(RangeTransfer::shard)
-            .toList();
+    return state.ownership().journal().after(state.history().readFloor(), KeyRange.ALL).stream()
+        .map(TransferJournal.Entry::transfer)
+        .filter(RangeTransfer::back)
+        .map(RangeTransfer::shard)
+        .toList();
   }
 }

@@ -51,7 +51,7 @@ public sealed interface StatsResponse extends ShardResponse {
    * @param members the nodes that vote, in ascending order
    * @param reads the keys read in a second
    * @param writes the keys written in a second
-   * @param merges the shards whose merge, from this group or into it, is in the history on disk
+   * @param merges the shards whose merge, from this group or into it, is in the history
    */
   record ShardStats(
       long id,

@@ -11,8 +11,7 @@ import java.util.function.BiFunction;
 public final class Configuration {
   private static final int SYNCS_IN_TIMEOUT = 10;
 
-  private static final Duration RETENTION_ON_DISK = Duration.ofDays(1);
-  private static final long REVISIONS_IN_HEAP = 100_000;
+  private static final Duration RETENTION = Duration.ofDays(1);
 
   /** Each snapshot writes small old values again, and a start applies as many bytes of the log. */
   private static final long HISTORY_BYTES_ON_DISK = 256L << 20;
@@ -121,15 +120,13 @@ public final class Configuration {
   }
 
   /** Returns the age at which history is compacted; zero if it never is. */
-  public Duration historyRetention(boolean valuesOnDisk) {
-    return value(Settings.HISTORY_RETENTION)
-        .orElse(valuesOnDisk ? RETENTION_ON_DISK : Duration.ZERO);
+  public Duration historyRetention() {
+    return value(Settings.HISTORY_RETENTION).orElse(RETENTION);
   }
 
   /** Returns the largest number of revisions in the history. */
-  public long historyRevisions(boolean valuesOnDisk) {
-    return value(Settings.HISTORY_REVISIONS)
-        .orElse(valuesOnDisk ? Long.MAX_VALUE : REVISIONS_IN_HEAP);
+  public long historyRevisions() {
+    return value(Settings.HISTORY_REVISIONS).orElse(Long.MAX_VALUE);
   }
 
   /** Returns the most memory for the history, if the heap is large enough. */

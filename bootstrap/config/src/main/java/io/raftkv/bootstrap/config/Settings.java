@@ -156,16 +156,14 @@ public final class Settings {
           "storage.history_retention",
           SettingType.DURATION.orAuto(),
           SettingType.AUTO,
-          "the age at which history is compacted; 0 means never; auto means 24h with values on disk,"
-              + " and else never");
+          "the age at which history is compacted; 0 means never; auto means 24h");
 
   public static final Setting<Optional<Long>> HISTORY_REVISIONS =
       TABLE.shared(
           "storage.history_revisions",
           SettingType.number("revisions", 0, Long.MAX_VALUE).orAuto(),
           SettingType.AUTO,
-          "how many past revisions can still be read; auto means no limit with values on disk, and"
-              + " else 100000");
+          "how many past revisions can still be read; auto means no limit");
 
   public static final Setting<Long> HISTORY_BYTES =
       TABLE.own(
@@ -181,7 +179,7 @@ public final class Settings {
           "storage.quota_bytes",
           SettingType.size(0, Long.MAX_VALUE),
           "0",
-          "the most memory for keys and values, in bytes, with 140 bytes added for each key; beyond"
+          "the most memory for keys and for values in the heap, in bytes, with 140 bytes added for each key; beyond"
               + " it, writes that add data are refused; 0 means as much as the heap allows");
 
   public static final Setting<Optional<Long>> DISK_QUOTA_BYTES =
@@ -190,7 +188,7 @@ public final class Settings {
           SettingType.size(0, 1L << 50).orAuto(),
           SettingType.AUTO,
           "keeps values of 1 KiB and more on disk, and limits all keys and values to so many bytes;"
-              + " 0 keeps all values in memory; auto usually means a quarter of the room on the disk,"
+              + " 0 keeps all values in memory; auto means a quarter of the room on the disk,"
               + " at most 20 GiB; see docs/limits.md#disk");
 
   public static final Setting<Duration> ERASE_INTERVAL =

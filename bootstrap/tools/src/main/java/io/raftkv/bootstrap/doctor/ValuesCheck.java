@@ -1,9 +1,10 @@
 package io.raftkv.bootstrap.doctor;
 
 import io.raftkv.adapters.storage.directory.DataDirectory;
-import io.raftkv.adapters.storage.offline.inspect.FolderUsage;
+import io.raftkv.adapters.storage.offline.inspect.FolderRoom;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.HeapBudget;
+import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.StoreBudget;
 import java.io.IOException;
 import java.util.List;
@@ -36,24 +37,20 @@ final class ValuesCheck implements Check {
       return List.of(
           evaluate(
               HeapBudget.of(server.heapBytes(), server.regionBytes(), configuration),
-              FolderUsage.of(found, configuration.raftFolder())));
+              FolderRoom.bytes(found, configuration.raftFolder())));
     } catch (IOException e) {
       return List.of(); // the check of the memory reports that the JVM does not start
     }
   }
 
-  Finding evaluate(HeapBudget heap, FolderUsage folder) {
-    StoreBudget budget =
-        StoreBudget.of(
-            configuration, heap, folder.isNew(), folder.hadValuesOnDisk(), folder.roomBytes());
+  Finding evaluate(HeapBudget heap, long roomBytes) {
+    StoreBudget budget = StoreBudget.of(configuration, heap, roomBytes);
     long quota = budget.quotaBytes();
     String place =
-        switch (budget.mode()) {
-          case DISK_BY_DEFAULT -> "on disk, with an automatic quota";
-          case DISK_BY_SETTING -> "on disk, as the settings say";
-          case HEAP_BY_SETTING -> "in the heap, as the settings say";
-          case HEAP_BY_FOLDER -> "in the heap as before, until you set storage.disk_quota_bytes";
-        };
+        (budget.isOnDisk() ? "on disk, " : "in the heap, ")
+            + (configuration.value(Settings.DISK_QUOTA_BYTES).isPresent()
+                ? "as the settings say"
+                : "with an automatic quota");
     String text = place + "; the store may take " + quota / MIB + " MiB";
     if (!budget.isOnDisk()) {
       return Finding.ok(SUBJECT, text);
@@ -65,14 +62,13 @@ final class ValuesCheck implements Check {
             + " MiB of that in the heap; a full store needs "
             + needed / MIB
             + " MiB of disk, and has "
-            + folder.roomBytes() / MIB
+            + roomBytes / MIB
             + " MiB";
-    return needed <= folder.roomBytes()
+    return needed <= roomBytes
         ? Finding.ok(SUBJECT, text)
         : Finding.warn(
             SUBJECT,
             text + ": the disk may fill before the store does",
-            "use a larger disk, or set storage.disk_quota_bytes to "
-                + folder.roomBytes() / (COPIES + 1));
+            "use a larger disk, or set storage.disk_quota_bytes to " + roomBytes / (COPIES + 1));
   }
 }

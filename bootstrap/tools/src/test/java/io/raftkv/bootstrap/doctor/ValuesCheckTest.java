@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.storage.directory.DataDirectory;
-import io.raftkv.adapters.storage.offline.inspect.FolderUsage;
+import io.raftkv.adapters.storage.offline.inspect.FolderRoom;
 import io.raftkv.bootstrap.config.HeapBudget;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -19,7 +19,7 @@ final class ValuesCheckTest {
             () -> new ServerJvm(GIB, 0))
         .evaluate(
             HeapBudget.of(GIB, 0, Checked.configuration(flags)),
-            new FolderUsage(isNew, false, room));
+            new FolderRoom(isNew, false, room));
   }
 
   @Test

@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +37,7 @@ final class SpilledValues implements BlockStore.Source, Closeable {
 
   @Override
   public @Nullable BlockStore blocks() {
-    return hasBlocks ? new Blocks(Objects.requireNonNull(files.blocks())) : null;
+    return hasBlocks ? new Blocks(files.blocks()) : null;
   }
 
   /** The blocks of the history, which share the room of the values. */

@@ -58,8 +58,7 @@ public final class StandaloneToCluster {
    */
   public static ToolResult<Ready> of(Path dataFolder, DataKeys keys, Progress progress)
       throws IOException {
-    boolean hasBlocks = Files.exists(dataFolder.resolve(DataDirectory.VALUES_ON_DISK));
-    try (SeedState state = hasBlocks ? SeedState.withHistory(keys) : new SeedState(keys)) {
+    try (SeedState state = SeedState.withHistory(keys)) {
       return OfflineFolder.change(
           dataFolder, Purpose.MIGRATE, keys, folder -> run(folder, state, progress));
     } catch (UnreadableValueException e) {
@@ -103,15 +102,12 @@ public final class StandaloneToCluster {
     snapshots.setAside(found.skipped());
     snapshots.removeUnfinished();
     SnapshotFolder.Stored newest;
-    boolean hasBlocks = state.machine().history().hasBlocks();
-    String loss = hasBlocks ? null : "with all values in the heap, no snapshot has a history";
+    String loss = null;
     try {
       newest =
           found.snapshotIndex() == found.lastIndex()
               ? snapshots.newestFirst().getFirst() // the recovery has just verified it
-              : hasBlocks
-                  ? state.writeWithHistory(snapshots)
-                  : state.write(snapshots, false, () -> {});
+              : state.writeWithHistory(snapshots);
     } catch (IOException e) {
       if (!(e.getCause() instanceof UnreadableValueException)) {
         throw e;

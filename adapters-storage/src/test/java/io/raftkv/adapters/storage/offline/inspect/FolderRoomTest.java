@@ -13,16 +13,16 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class FolderUsageTest {
+final class FolderRoomTest {
   @TempDir Path folder;
 
-  private FolderUsage with(String... files) throws IOException {
+  private FolderRoom with(String... files) throws IOException {
     Path data = Files.createTempDirectory(folder, "data");
     for (String file : files) {
       Files.createDirectories(data.resolve(file + "/..").normalize());
       Files.createFile(data.resolve(file));
     }
-    return FolderUsage.of(DataDirectory.read(data), data.resolve("raft"));
+    return FolderRoom.of(DataDirectory.read(data), data.resolve("raft"));
   }
 
   @Test
@@ -45,11 +45,11 @@ final class FolderUsageTest {
   @Test
   void missingFolderCanBeMarkedAndStillRestoredInto() throws IOException {
     Path data = folder.resolve("a/b");
-    assertTrue(FolderUsage.of(DataDirectory.read(data), folder).roomBytes() > 0);
+    assertTrue(FolderRoom.of(DataDirectory.read(data), folder).roomBytes() > 0);
     assertFalse(Files.exists(data));
     NioFolder.mark(data.resolve("values-on-disk"));
     NioFolder.mark(data.resolve("values-on-disk"));
-    assertTrue(FolderUsage.of(DataDirectory.read(data), folder).hadValuesOnDisk());
+    assertTrue(FolderRoom.of(DataDirectory.read(data), folder).hadValuesOnDisk());
     assertNull(Restorer.rejectionReason(data));
   }
 }

@@ -2,30 +2,25 @@ package io.raftkv.adapters.storage.offline.inspect;
 
 import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.adapters.storage.disk.NioFolder;
-import io.raftkv.adapters.storage.value.ValueFormat;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * The earlier use of a data folder, and the room that it has.
- *
- * @param isNew see {@link DataDirectory#isNew}
- * @param hadValuesOnDisk whether a server has run with values on disk there
- * @param roomBytes the free space of the disk, plus the size of the folder's logs, snapshots and
- *     values
- */
-public record FolderUsage(boolean isNew, boolean hadValuesOnDisk, long roomBytes) {
+/** The room that a data folder has. */
+public final class FolderRoom {
   /** The depth of a shard's segments in the folder of the Raft log. It also ends loops of links. */
   private static final int DEPTH = 5;
 
+  private FolderRoom() {}
+
   /**
-   * Looks at a folder, which may be missing or in use. Changes nothing. Unreadable files do not
-   * count, since the start reports them.
+   * Returns the free space of the disk, plus the size of the folder's logs, snapshots and values.
+   * The folder may be missing or in use. Changes nothing. Unreadable files do not count, since the
+   * start reports them.
    */
-  public static FolderUsage of(DataDirectory found, Path raftFolder) {
+  public static long bytes(DataDirectory found, Path raftFolder) {
     Path data = found.path().toAbsolutePath();
     List<File> files =
         Stream.of(
@@ -40,11 +35,7 @@ public record FolderUsage(boolean isNew, boolean hadValuesOnDisk, long roomBytes
 
     // Some network file systems report so much that a sum would overflow.
     long free = NioFolder.nearestExisting(data).toFile().getUsableSpace();
-    return new FolderUsage(
-        found.isNew(),
-        found.has(DataDirectory.VALUES_ON_DISK)
-            || files.stream().map(File::getName).anyMatch(ValueFormat::isValueFile),
-        Math.min(Long.MAX_VALUE / 2, free) + files.stream().mapToLong(File::length).sum());
+    return Math.min(Long.MAX_VALUE / 2, free) + files.stream().mapToLong(File::length).sum();
   }
 
   private static Stream<File> filesBelow(File entry, int depth) {
