@@ -7,6 +7,7 @@ import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.logging.LogSetup;
 import io.raftkv.bootstrap.node.Node;
 import io.raftkv.bootstrap.tools.Tools;
+import io.raftkv.bootstrap.tools.convert.EtcdCommands;
 import io.raftkv.bootstrap.wiring.NodeComponent;
 
 /** The entry point of the offline tools, which {@code bin/raftkv} starts. */
@@ -16,7 +17,7 @@ public final class ToolsMain {
   /** Runs a tool and ends the process. */
   public static void main(String[] arguments) {
     AwsCaBundle.applyToRoles();
-    Tools.main(arguments, ToolsMain::drilled);
+    Tools.main(arguments, ToolsMain::drilled, EtcdCommands::of);
   }
 
   private static Node drilled(Configuration configuration, Credentials.ApiKey key) {

@@ -41,14 +41,14 @@ public final class StoreIdentity {
   }
 
   /**
-   * Returns the first digits of the identity, for a {@link BackupName}; empty if there is no
+   * Returns the first digits of the identity, for the name of a backup; empty if there is no
    * identity yet.
    */
-  Optional<String> name() {
+  public Optional<String> name() {
     return name(known.getAsLong());
   }
 
-  long id() {
+  public long id() {
     return known.getAsLong();
   }
 

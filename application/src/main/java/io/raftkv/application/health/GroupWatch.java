@@ -2,9 +2,9 @@ package io.raftkv.application.health;
 
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Leadership;
+import io.raftkv.application.cluster.NodeGroups;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.port.log.Replication;
-import io.raftkv.application.shard.host.ReplicaHost;
 import io.raftkv.domain.shard.Shard;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class GroupWatch {
   private static final int NAMED_MAX = 3;
 
-  private final ReplicaHost host;
+  private final NodeGroups host;
   private Map<Group, GroupProgress> watched = new HashMap<>();
   private final Map<Long, StallTimer> unopened = new HashMap<>();
 
@@ -37,7 +37,7 @@ final class GroupWatch {
     static final Result WELL = new Result(List.of(), 0, Duration.ZERO, null);
   }
 
-  GroupWatch(ReplicaHost host) {
+  GroupWatch(NodeGroups host) {
     this.host = host;
   }
 

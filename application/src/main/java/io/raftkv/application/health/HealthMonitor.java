@@ -2,8 +2,8 @@ package io.raftkv.application.health;
 
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Leadership;
+import io.raftkv.application.cluster.NodeGroups;
 import io.raftkv.application.port.log.Replication;
-import io.raftkv.application.shard.host.ReplicaHost;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -19,7 +19,7 @@ public final class HealthMonitor {
   private static final int YIELD_EVERY = 20;
 
   private final Replication replication;
-  private final ReplicaHost shards;
+  private final NodeGroups shards;
   private final HealthEvaluator evaluator;
   private final BooleanSupplier isWriting;
   private final LongSupplier writes;
@@ -41,7 +41,7 @@ public final class HealthMonitor {
    */
   public HealthMonitor(
       Replication first,
-      ReplicaHost shards,
+      NodeGroups shards,
       Duration electionTimeout,
       BooleanSupplier isWriting,
       LongSupplier writes,

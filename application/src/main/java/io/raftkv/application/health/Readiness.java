@@ -4,10 +4,10 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Leadership;
 import io.raftkv.application.api.admin.NodeStatus;
 import io.raftkv.application.cluster.ClusterState;
+import io.raftkv.application.cluster.NodeGroups;
 import io.raftkv.application.cluster.WriteHold;
 import io.raftkv.application.log.ReadGate;
 import io.raftkv.application.port.log.Replication;
-import io.raftkv.application.shard.host.ReplicaHost;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +22,7 @@ public final class Readiness {
   /** The largest lag of a ready node, in entries. Beyond it, reads are slow and data too old. */
   private static final long LAG_MAX = 1_000;
 
-  private final ReplicaHost shards;
+  private final NodeGroups shards;
   private final Replication replication;
   private final ClusterState cluster;
   private final ReadGate readGate;
@@ -45,7 +45,7 @@ public final class Readiness {
    */
   public Readiness(
       Replication first,
-      ReplicaHost shards,
+      NodeGroups shards,
       ReadWarmup reads,
       HealthMonitor health,
       boolean requiresCredentials) {

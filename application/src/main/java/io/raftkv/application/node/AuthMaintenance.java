@@ -35,11 +35,11 @@ public final class AuthMaintenance {
   }
 
   /** Creates the first user of a node without peers, before the node serves. Blocks. */
-  void createFirstAdmin() {
+  public void createFirstAdmin() {
     firstAdmin.ifPresent(first -> first.attempt().join());
   }
 
-  List<PeriodicTask> tasks() {
+  public List<PeriodicTask> tasks() {
     return List.of(
         new PeriodicTask(FIRST_USER, () -> firstAdmin.ifPresent(this::createIfMissing)),
         new PeriodicTask(KEY_USE, this::noteUse));

@@ -68,7 +68,7 @@ public final class ErasureSchedule {
   /**
    * Reads the state of earlier runs, and returns the tasks that erase values and free their room.
    */
-  List<PeriodicTask> tasks(BooleanSupplier isReady, TaskRunner runner) {
+  public List<PeriodicTask> tasks(BooleanSupplier isReady, TaskRunner runner) {
     progress.load(clock.instant(), interval.isPositive());
     DiskReclaimer reclaimer = new DiskReclaimer(groups, nanoTime, log);
     boolean hasFiles = groups.get().getFirst().stateMachine().storesValues();

@@ -1,10 +1,10 @@
 package io.raftkv.application.node;
 
+import io.raftkv.application.cluster.NodeGroups;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.health.ReadWarmup;
 import io.raftkv.application.lease.LeaseExpirer;
 import io.raftkv.application.port.ServerLog;
-import io.raftkv.application.shard.host.ReplicaHost;
 import io.raftkv.application.store.HistoryCompactor;
 import io.raftkv.domain.history.ChangeHistory;
 import io.raftkv.domain.history.EarlyEnd;
@@ -20,7 +20,7 @@ public final class GroupMaintenance {
   private static final Duration OVERDUE = Duration.ofMillis(200);
   private static final Duration BETWEEN_WARNINGS = Duration.ofHours(1);
 
-  private final ReplicaHost host;
+  private final NodeGroups host;
   private final LeaseExpirer leases;
   private final ReadWarmup reads;
   private final Duration retention;
@@ -34,7 +34,7 @@ public final class GroupMaintenance {
    * @param evictions takes the history that has ended early
    */
   public GroupMaintenance(
-      ReplicaHost host,
+      NodeGroups host,
       LeaseExpirer leases,
       ReadWarmup reads,
       Duration retention,
@@ -50,7 +50,7 @@ public final class GroupMaintenance {
   }
 
   /** Makes the first read, which completes at once if there are no peers, and returns the tasks. */
-  List<PeriodicTask> tasks() {
+  public List<PeriodicTask> tasks() {
     reads.tick();
     return List.of(
         new PeriodicTask(CATCH_UP, reads::tick), // even if no client reads

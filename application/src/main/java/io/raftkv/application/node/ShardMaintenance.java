@@ -35,7 +35,8 @@ public record ShardMaintenance(
   /** The time for nodes to open a new group, which takes them some tenths of a second. */
   private static final Duration SETTLING = Duration.ofSeconds(2);
 
-  List<PeriodicTask> tasks(ReplicaHost host, TaskRunner runner) {
+  /** Returns the tasks of a node that serves. */
+  public List<PeriodicTask> tasks(ReplicaHost host, TaskRunner runner) {
     ShardStatsCollector stats = host.shardClient().stats();
     stats.searchOn(runner.executor(TaskThread.HALVING));
     var worker =

@@ -2,9 +2,9 @@ package io.raftkv.application.standby;
 
 import io.raftkv.application.api.admin.ChangeLog;
 import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.cluster.ClusterGroups;
 import io.raftkv.application.port.ServerLog;
 import io.raftkv.application.port.changelog.ChangeSource;
-import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.domain.changelog.ChangeBatch;
 import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.changelog.PositionTracker;
@@ -38,13 +38,13 @@ final class LastWrites {
 
   private static final Duration POLL = Duration.ofMillis(50);
 
-  private final LocalReplicas groups;
+  private final ClusterGroups groups;
   private final StandbyFollower follower;
   private final ServerLog log;
   private final Executor threads;
   private long token;
 
-  LastWrites(LocalReplicas groups, StandbyFollower follower, ServerLog log, Executor threads) {
+  LastWrites(ClusterGroups groups, StandbyFollower follower, ServerLog log, Executor threads) {
     this.groups = groups;
     this.follower = follower;
     this.log = log;

@@ -2,10 +2,9 @@ package io.raftkv.application.standby;
 
 import io.raftkv.application.api.admin.SiteReport;
 import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.cluster.ClusterGroups;
 import io.raftkv.application.cluster.ClusterState;
 import io.raftkv.application.port.ServerLog;
-import io.raftkv.application.shard.routing.LocalReplicas;
-import io.raftkv.application.shard.routing.ShardLocator;
 import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.shard.Shard;
@@ -14,7 +13,7 @@ import io.raftkv.domain.standby.StandbyState;
 import java.io.IOException;
 
 /** Reads and changes the role of this cluster, in all its groups. Thread-safe; blocks. */
-record OwnSite(LocalReplicas groups) {
+record OwnSite(ClusterGroups groups) {
   SiteReport report() throws IOException {
     awaitCurrent();
     ClusterState cluster = groups.cluster();
@@ -67,7 +66,6 @@ record OwnSite(LocalReplicas groups) {
   }
 
   boolean submit(long toGroup, StandbyCommand command) throws IOException {
-    return StandbySteps.isApplied(
-        ShardLocator.byId(toGroup, groups).submit(new Command.StandbyOp(command)).join());
+    return StandbySteps.isApplied(groups.submit(toGroup, new Command.StandbyOp(command)).join());
   }
 }

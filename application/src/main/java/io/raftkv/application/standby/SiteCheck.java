@@ -2,10 +2,10 @@ package io.raftkv.application.standby;
 
 import io.raftkv.application.api.admin.ChangeLog;
 import io.raftkv.application.api.admin.SiteReport;
+import io.raftkv.application.cluster.ClusterGroups;
 import io.raftkv.application.cluster.WriteHold;
 import io.raftkv.application.port.ServerLog;
 import io.raftkv.application.port.changelog.ChangeSource;
-import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
 import java.time.Duration;
@@ -28,7 +28,7 @@ public final class SiteCheck {
   private static final Duration RETRY = Duration.ofSeconds(1);
   private static final Duration RETRY_WHILE_SERVING = Duration.ofSeconds(5);
 
-  private final LocalReplicas groups;
+  private final ClusterGroups groups;
   private final StateMachine machine;
   private final OwnSite site;
   private final ChangeLog changes;
@@ -52,7 +52,7 @@ public final class SiteCheck {
    */
   public SiteCheck(
       StateMachine first,
-      LocalReplicas groups,
+      ClusterGroups groups,
       ChangeLog changes,
       ChangeSource source,
       boolean needsAdmin,

@@ -3,10 +3,10 @@ package io.raftkv.application.standby;
 import io.raftkv.application.api.admin.ChangeLog;
 import io.raftkv.application.api.admin.SiteReport;
 import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.cluster.ClusterGroups;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.port.ServerLog;
 import io.raftkv.application.port.changelog.ChangeSource;
-import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.domain.changelog.ChangeBatch;
 import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.changelog.ChangeRecord;
@@ -50,7 +50,7 @@ public final class StandbyFollower {
   private static final String PRIMARY_DEMOTED =
       "the primary is demoted; promote this standby, or point it at the new primary and run kvcli standby follow --discard";
 
-  private final LocalReplicas groups;
+  private final ClusterGroups groups;
   private final Group group;
   private final @Nullable ChangeSource source;
   private final ServerLog log;
@@ -65,7 +65,7 @@ public final class StandbyFollower {
    * @param source null if the settings name no other site
    */
   public StandbyFollower(
-      Group first, LocalReplicas groups, @Nullable ChangeSource source, ServerLog log) {
+      Group first, ClusterGroups groups, @Nullable ChangeSource source, ServerLog log) {
     this.groups = groups;
     this.group = first;
     this.source = source;

@@ -4,11 +4,10 @@ import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.admin.ChangeLog;
 import io.raftkv.application.api.admin.SiteReport;
 import io.raftkv.application.api.admin.Standby;
+import io.raftkv.application.cluster.ClusterGroups;
 import io.raftkv.application.cluster.WriteHold;
 import io.raftkv.application.port.ServerLog;
 import io.raftkv.application.port.changelog.ChangeSource;
-import io.raftkv.application.shard.routing.LocalReplicas;
-import io.raftkv.application.shard.routing.ShardLocator;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.shard.Shard;
@@ -25,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * role.
  */
 public final class StandbyService implements Standby {
-  private final LocalReplicas groups;
+  private final ClusterGroups groups;
   private final OwnSite site;
   private final ChangeLog changes;
   private final StandbyFollower follower;
@@ -38,7 +37,7 @@ public final class StandbyService implements Standby {
    * @param threads runs tasks that may wait long for the other site
    */
   public StandbyService(
-      LocalReplicas groups,
+      ClusterGroups groups,
       ChangeLog changes,
       StandbyFollower follower,
       ServerLog log,
@@ -165,9 +164,7 @@ public final class StandbyService implements Standby {
   /** A standby's log refuses changes of the shard map, so these shards would stay for good. */
   private void removeEndedShards() throws IOException {
     for (Shard shard : groups.map().all()) {
-      if (!(ShardLocator.byId(0, groups)
-              .submit(new Command.ShardOp(new ShardCommand.Remove(shard.id())))
-              .join()
+      if (!(groups.submit(0, new Command.ShardOp(new ShardCommand.Remove(shard.id()))).join()
           instanceof WriteReply.Applied)) {
         throw new IOException("this cluster cannot write to its log");
       }

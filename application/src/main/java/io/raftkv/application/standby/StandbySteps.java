@@ -3,10 +3,10 @@ package io.raftkv.application.standby;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.cluster.ClusterGroups;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.log.ReadGate;
 import io.raftkv.application.problem.Problems;
-import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.changelog.ChangeRecord;
 import io.raftkv.domain.command.Command;
@@ -32,7 +32,7 @@ final class StandbySteps {
     }
   }
 
-  StandbySteps(Group first, LocalReplicas groups, StandbyState from) {
+  StandbySteps(Group first, ClusterGroups groups, StandbyState from) {
     this.group = first;
     this.bytesMax = groups.commonEntryBytes() / 2;
     this.state = from;

@@ -2,6 +2,7 @@ package io.raftkv.application.shard.host;
 
 import io.raftkv.application.access.TenantQuotas;
 import io.raftkv.application.cluster.ClusterState;
+import io.raftkv.application.cluster.NodeGroups;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.port.Environment;
 import io.raftkv.application.port.ServerLog;
@@ -41,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * Opens, removes and closes the Raft groups of this node: the first one, and one for each shard
  * that it holds. One thread calls {@link #reconcile}; any thread may call the other methods.
  */
-public final class ReplicaHost implements LocalReplicas {
+public final class ReplicaHost implements LocalReplicas, NodeGroups {
   private final Group first;
   private final ClusterState cluster;
   private final HostOptions options;
@@ -161,7 +162,7 @@ public final class ReplicaHost implements LocalReplicas {
     return shards.values().stream().map(HostedReplica::group).filter(Objects::nonNull).toList();
   }
 
-  /** Returns the first group, followed by the {@link #shards}. */
+  @Override
   public List<Group> all() {
     return shards.isEmpty()
         ? List.of(first)
@@ -178,16 +179,12 @@ public final class ReplicaHost implements LocalReplicas {
     return shards.keySet().stream().filter(id -> of(id) == null).toList();
   }
 
-  /** Returns whether the shard map gives this node a replica of the shard. */
+  @Override
   public boolean isWanted(Shard shard) {
     return shard.replicas().containsKey(options.nodeId());
   }
 
-  /**
-   * Returns why a node that has just started is not ready, in words for people; null if it is. A
-   * rolling restart must not go on before the replicas on disk have caught up. Later, no shard
-   * counts: other nodes answer for a replica that cannot.
-   */
+  @Override
   public @Nullable String unavailableReason() {
     checkShardMapCaughtUp();
     for (Shard shard : map().live()) {
@@ -219,7 +216,7 @@ public final class ReplicaHost implements LocalReplicas {
     }
   }
 
-  /** Returns whether a shard can only go on after a restart of the process. */
+  @Override
   public boolean needsRestart() {
     return shards().stream().anyMatch(group -> group.replication().needsRestart());
   }
@@ -386,10 +383,7 @@ public final class ReplicaHost implements LocalReplicas {
     }
   }
 
-  /**
-   * Drops the node's oldest blocks of history beyond their own room and what the keys leave of
-   * theirs. So deleted values keep the room that they had. Call this every second or so.
-   */
+  @Override
   public void trimBlocks() {
     Retention total = options.retention();
     if (total.blockBytes() <= total.bytes()) {

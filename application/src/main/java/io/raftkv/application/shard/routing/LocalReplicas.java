@@ -1,21 +1,19 @@
 package io.raftkv.application.shard.routing;
 
+import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.admin.Cluster;
-import io.raftkv.application.cluster.ClusterState;
+import io.raftkv.application.cluster.ClusterGroups;
 import io.raftkv.application.group.Group;
-import io.raftkv.application.port.Environment;
-import io.raftkv.domain.shard.ShardMap;
+import io.raftkv.domain.command.Command;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
 /** The Raft groups of which this node has a replica. Thread-safe. */
-public interface LocalReplicas {
+public interface LocalReplicas extends ClusterGroups {
   /** Returns the first group. It has the users, the shard map, and the keys of no shard. */
   Group first();
-
-  /** Returns the state of the whole cluster. */
-  ClusterState cluster();
 
   /**
    * Returns the group with the id, which is 0 for the first; null if this node has not opened it.
@@ -47,32 +45,21 @@ public interface LocalReplicas {
   /** Returns the size of the largest entry in the log of a shard, by this node's settings. */
   int entryBytesMax();
 
-  /**
-   * Returns the size of an entry that every group takes, whatever the settings of its nodes. The
-   * store divides its own large commands by it. Only a simulation has less than 1 MiB.
-   */
+  @Override
   default int commonEntryBytes() {
     return Math.min(entryBytesMax(), 1 << 20);
+  }
+
+  @Override
+  default CompletableFuture<WriteReply> submit(long group, Command.Internal command) {
+    return ShardLocator.byId(group, this).submit(command);
   }
 
   /** Returns the most memory for a page from other nodes, whose keys and values are copies. */
   long remotePageBytes();
 
-  /** Returns this node's time and random numbers. */
-  Environment environment();
-
-  /** Returns the time of this node's monotonic clock. */
-  default long nanoTime() {
-    return environment().scheduler().nanoTime();
-  }
-
   /** Returns the members of the cluster, by what they last reported to this node. */
   default List<Cluster.Member> members() {
     return cluster().members();
-  }
-
-  /** Returns the shard map as this node knows it now. */
-  default ShardMap map() {
-    return cluster().map();
   }
 }

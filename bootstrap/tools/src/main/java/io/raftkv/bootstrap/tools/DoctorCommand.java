@@ -11,6 +11,7 @@ import io.raftkv.bootstrap.doctor.Finding;
 import io.raftkv.bootstrap.doctor.Finding.Level;
 import io.raftkv.bootstrap.tools.context.ToolContext;
 import io.raftkv.bootstrap.tools.context.ToolException;
+import io.raftkv.bootstrap.tools.folder.MemberLayout;
 import io.raftkv.bootstrap.tools.text.Quoted;
 import io.raftkv.bootstrap.tools.text.ReportText;
 import java.io.IOException;
@@ -76,7 +77,7 @@ final class DoctorCommand implements Callable<Integer> {
   private Configuration configuration() {
     String[] arguments = flags.toArray(String[]::new);
     return switch (ConfigSource.inspect(arguments, System.getenv(), NodeVersion.current())) {
-      case ConfigOutcome.Run(Configuration configuration) -> EtcdStart.located(configuration);
+      case ConfigOutcome.Run(Configuration configuration) -> MemberLayout.located(configuration);
       case ConfigOutcome.Refused(String line) -> throw new ToolException(ToolException.USAGE, line);
       case ConfigOutcome.Print _ ->
           throw new ToolException(

@@ -33,6 +33,7 @@ import io.raftkv.bootstrap.etcd.EtcdCommandLine;
 import io.raftkv.bootstrap.etcd.EtcdDataFlags;
 import io.raftkv.bootstrap.tools.context.ToolException;
 import io.raftkv.bootstrap.tools.convert.StartConversion;
+import io.raftkv.bootstrap.tools.folder.MemberLayout;
 import io.raftkv.bootstrap.tools.folder.NodeFolders;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -82,12 +83,6 @@ public final class EtcdStart {
     this.configuration = given;
   }
 
-  /** Returns the settings with the folders that {@code bin/etcd} has created, if it has. */
-  static Configuration located(Configuration given) {
-    MemberFolder folder = new MemberFolder(given.value(Settings.DATA_DIR), null);
-    return folder.exists() ? within(folder, given) : given;
-  }
-
   /** Returns the settings with the discovered members, unless the folder knows them. Blocks. */
   public static Configuration discovered(EtcdCommandLine line, Configuration given)
       throws ConfigException {
@@ -104,15 +99,6 @@ public final class EtcdStart {
     } catch (IOException | UnreadableBytesException reportedByTheStart) {
       return given;
     }
-  }
-
-  private static Configuration within(MemberFolder folder, Configuration given) {
-    Configuration moved = given.with(Settings.DATA_DIR, folder.data().toString());
-    // --print-config names the default of the Raft log's folder as if it were set.
-    return given.raftFolder().equals(folder.root().resolve(DataDirectory.RAFT))
-            || !given.isSet(Settings.RAFT_DIR)
-        ? moved.with(Settings.RAFT_DIR, folder.raft().toString())
-        : moved;
   }
 
   /**
@@ -135,7 +121,7 @@ public final class EtcdStart {
         usesMemberFolder = false;
       }
       if (usesMemberFolder) {
-        configuration = within(folder, configuration);
+        configuration = MemberLayout.within(folder, configuration);
         convertIfNeeded();
       } else if (asEtcd && folder.etcd().exist()) {
         log.accept(

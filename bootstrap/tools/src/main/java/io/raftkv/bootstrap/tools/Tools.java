@@ -10,8 +10,6 @@ import io.raftkv.bootstrap.tools.backup.ExportCommand;
 import io.raftkv.bootstrap.tools.backup.RestoreCommand;
 import io.raftkv.bootstrap.tools.context.ToolContext;
 import io.raftkv.bootstrap.tools.context.ToolException;
-import io.raftkv.bootstrap.tools.convert.CheckEtcdCommand;
-import io.raftkv.bootstrap.tools.convert.ConvertCommand;
 import io.raftkv.bootstrap.tools.dump.DumpCommand;
 import io.raftkv.bootstrap.tools.folder.MigrateCommand;
 import io.raftkv.bootstrap.tools.folder.RecoverCommand;
@@ -28,6 +26,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.OptionSpec;
@@ -66,8 +65,17 @@ public final class Tools {
 
   private final ToolContext context;
   private final LocalServer.Source servers;
+  private final Function<ToolContext, List<?>> others;
 
-  Tools(ToolContext context, LocalServer.Source servers) {
+  /**
+   * Creates the command line.
+   *
+   * @param servers creates the server of a drill
+   * @param others creates the commands of other modules
+   */
+  public Tools(
+      ToolContext context, LocalServer.Source servers, Function<ToolContext, List<?>> others) {
+    this.others = others;
     this.context = context;
     this.servers = servers;
   }
@@ -77,21 +85,19 @@ public final class Tools {
     return arguments.length > 0 && COMMANDS.contains(arguments[0]);
   }
 
-  /**
-   * Runs a tool and ends the process.
-   *
-   * @param servers creates the server of a drill
-   */
-  public static void main(String[] arguments, LocalServer.Source servers) {
+  /** Runs a tool and ends the process. The parameters are those of the constructor. */
+  public static void main(
+      String[] arguments, LocalServer.Source servers, Function<ToolContext, List<?>> others) {
     // Not System.out, which hides errors such as a closed pipe.
     OutputStream out = new FileOutputStream(FileDescriptor.out);
     Tools tools =
-        new Tools(new ToolContext(System.in, out, System.err, new ShellTerminals()), servers);
+        new Tools(
+            new ToolContext(System.in, out, System.err, new ShellTerminals()), servers, others);
     System.exit(tools.run(arguments));
   }
 
   /** Runs the command line and returns the exit code. */
-  int run(String... arguments) {
+  public int run(String... arguments) {
     CommandLine line =
         new CommandLine(this)
             .addSubcommand(new InitCommand(context, InstantSource.system()))
@@ -104,9 +110,8 @@ public final class Tools {
             .addSubcommand(new DrillCommand(context, servers))
             .addSubcommand(new DumpCommand(context))
             .addSubcommand(new MigrateCommand(context))
-            .addSubcommand(new RecoverCommand(context))
-            .addSubcommand(new ConvertCommand(context))
-            .addSubcommand(new CheckEtcdCommand(context));
+            .addSubcommand(new RecoverCommand(context));
+    others.apply(context).forEach(line::addSubcommand);
     help(line);
     line.setCaseInsensitiveEnumValuesAllowed(true);
     line.setExpandAtFiles(false); // a path may begin with @

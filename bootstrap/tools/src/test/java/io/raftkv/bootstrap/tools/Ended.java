@@ -1,6 +1,7 @@
 package io.raftkv.bootstrap.tools;
 
 import io.raftkv.bootstrap.tools.context.ToolContext;
+import io.raftkv.bootstrap.tools.convert.EtcdCommands;
 import io.raftkv.bootstrap.tools.server.LocalServer;
 import io.raftkv.terminal.Terminals;
 import java.io.ByteArrayInputStream;
@@ -53,7 +54,8 @@ record Ended(int code, String out, String err) {
                 out,
                 new PrintStream(err, true, StandardCharsets.UTF_8),
                 NO_TERMINAL),
-            (_, _) -> NO_SERVER);
+            (_, _) -> NO_SERVER,
+            EtcdCommands::of);
     int code = tools.run(arguments);
     return new Ended(
         code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
