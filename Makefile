@@ -3,7 +3,7 @@ MVN ?= $(if $(shell command -v mvn),mvn,./mvnw) -B -ntp
 REPORT ?= target/benchmarks.md
 DOCS ?=
 # The parts of bench-goals to run.
-SECTIONS ?= machine kubernetes everyday control-plane claims jmh one-key check-perf shards-goals restart
+SECTIONS ?= machine kubernetes everyday control-plane claims jmh one-key check-perf shards restart
 VERSION = $(shell sed -n 's|.*<version>\(.*\)</version>.*|\1|p' pom.xml | head -1)
 DIST = bootstrap/target/dist/raftkv-$(VERSION)
 
@@ -132,9 +132,9 @@ bench-etcd-quick: dist  ## the same in two minutes, only to see that the benchma
 bench-zookeeper: dist  ## compare with ZooKeeper, each through its Java client, for six minutes
 	SECTIONS="machine zookeeper" DOCS= bootstrap/benchmarks/run.sh full $(REPORT)
 bench-shards: dist  ## measure what busy and idle shards cost, for a few minutes
-	SECTIONS="machine shards-goals" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
+	SECTIONS="machine shards" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
 bench-shards-quick: dist  ## the same, but short, only to see that the benchmark works
-	SECTIONS="machine shards-goals" DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)
+	SECTIONS="machine shards" DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)
 bench-sick-nodes: dist  ## compare what one sick node does to RaftKV and to etcd, for 25 minutes, as root: ROWS=pattern
 	bootstrap/benchmarks/sick-nodes/run.py $(DIST) "$$ROWS"
 bench-encryption: dist  ## compare updates and gets with and without encryption for six minutes

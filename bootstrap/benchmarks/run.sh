@@ -7,12 +7,11 @@
 #              PORT     the first of the ports on which the servers listen; by default any free ones
 #              SECTIONS   the parts to run; by default all of one node: machine jmh one-node;
 #                         "machine cluster" for HTTP on three nodes,
-#                         "machine kubernetes everyday control-plane claims jmh one-key check-perf shards-goals
-#                         restart" for the goals, "machine zookeeper" beside ZooKeeper,
-#                         "machine history history-watch history-cpu" for the history, "overload" for fairness
+#                         "machine kubernetes everyday control-plane claims jmh one-key check-perf shards
+#                         restart" beside etcd, "machine zookeeper" beside ZooKeeper,
+#                         "machine history history-watch" for the history, "overload" for fairness
 #              KEYS, FIRST, SECOND  the history's keys, and its two numbers of updates
-#              BASELINE             the distribution with which history-cpu compares
-#              ROUNDS               the rounds of history-cpu, kubernetes, overload and zookeeper
+#              ROUNDS               the rounds of kubernetes, overload and zookeeper
 #              CASES, SIDES         the cases of overload or control-plane; the stores of overload: raftkv, etcd
 #              VARIANT    NAME=value: everyday, control-plane and put-cpu compare RaftKV with this variable and without
 #              LOAD       the program in control-plane, if it is built already
@@ -51,7 +50,6 @@ esac
 programs=
 for name in $sections; do
   case $name in
-    history-cpu) [ -x "${BASELINE:-}/bin/kvstore" ] || fail "history-cpu needs another distribution in BASELINE" ;;
     machine | jmh | history | history-watch | zookeeper) ;;
     overload) [ "${SIDES:-}" = raftkv ] || programs="$programs etcd" ;;
     everyday | control-plane | claims | put-cpu) [ -n "${VARIANT:-}" ] || programs="$programs etcd" ;;
@@ -67,7 +65,7 @@ if [ -n "$programs" ]; then
   # A Go program holds its build flags as text, which `go version -m` prints.
   ! LC_ALL=C grep -aqE $'^build\t-gcflags=.*-[Nl]([ "]|$)' "$(command -v etcd)" ||
     fail "$(command -v etcd) is built without optimisation; build one as in docs/benchmarks.md"
-  [[ $(etcd --version) = *$'Version: 3.7.4\n'* ]] || echo "run.sh: the goals are for etcd 3.7.4, not for this etcd" >&2
+  [[ $(etcd --version) = *$'Version: 3.7.4\n'* ]] || echo "run.sh: the published figures are for etcd 3.7.4, not for this etcd" >&2
 fi
 case " $sections " in *" kubernetes "*)
   for program in kube-apiserver kube-controller-manager openssl; do
@@ -114,7 +112,7 @@ section() {
       ;;
     history*)
       measure "$1" -XX:TieredStopAtLevel=1 -Draftkv.bench.keys="${KEYS:-}" -Draftkv.bench.first="${FIRST:-}" \
-        -Draftkv.bench.second="${SECOND:-}" -Draftkv.bench.baseline="${BASELINE:-}"
+        -Draftkv.bench.second="${SECOND:-}"
       ;;
     *) measure "$1" ;;
   esac
@@ -152,12 +150,7 @@ if [ -n "${DOCS:-}" ]; then
     $0 == begin {
       inside = 1
       print ""
-      while ((getline line < report) > 0) {
-        # The goals are for developers, so their two columns stay in the report.
-        goals = line ~ /[|] goal [|] met [|]$/ || (goals && line ~ /^[|]/)
-        if (goals) sub(/[^|]*[|][^|]*[|]$/, "", line)
-        print line
-      }
+      while ((getline line < report) > 0) print line
       print ""
     }
   ' "$DOCS" >"$DOCS.part"

@@ -2,16 +2,16 @@ package io.raftkv.benchmarks;
 
 import io.raftkv.benchmarks.cluster.Launcher;
 import io.raftkv.benchmarks.cluster.OneKey;
-import io.raftkv.benchmarks.cluster.OneKeyGoals;
-import io.raftkv.benchmarks.cluster.ShardGoals;
+import io.raftkv.benchmarks.cluster.OneKeyOverGrpc;
+import io.raftkv.benchmarks.cluster.ShardCost;
 import io.raftkv.benchmarks.controlplane.CheckPerf;
 import io.raftkv.benchmarks.controlplane.ClaimedRates;
 import io.raftkv.benchmarks.controlplane.ControlPlaneComparison;
 import io.raftkv.benchmarks.controlplane.EverydayLoad;
-import io.raftkv.benchmarks.controlplane.HistoryGoals;
 import io.raftkv.benchmarks.controlplane.KubernetesComparison;
 import io.raftkv.benchmarks.controlplane.LargeRestart;
-import io.raftkv.benchmarks.controlplane.OverloadGoals;
+import io.raftkv.benchmarks.controlplane.LongHistory;
+import io.raftkv.benchmarks.controlplane.Overload;
 import io.raftkv.benchmarks.controlplane.PutCost;
 import io.raftkv.benchmarks.micro.Microbenchmarks;
 import io.raftkv.benchmarks.report.Effort;
@@ -50,15 +50,15 @@ public final class Benchmarks {
           case "everyday" -> EverydayLoad.section(effort);
           case "put-cpu" -> PutCost.section(effort);
           case "claims" -> ClaimedRates.section(effort);
-          case "one-key" -> OneKeyGoals.section(effort);
-          case "shards-goals" -> ShardGoals.section(effort);
+          case "one-key" -> OneKeyOverGrpc.section(effort);
+          case "shards" -> ShardCost.section(effort);
           case "check-perf" -> CheckPerf.section();
-          case "overload" -> OverloadGoals.section(effort);
+          case "overload" -> Overload.section(effort);
           case "zookeeper" -> ZooKeeperComparison.section(effort);
           case "restart" -> LargeRestart.section(effort);
-          case "history" -> HistoryGoals.growth(effort);
-          case "history-watch" -> HistoryGoals.watches(effort);
-          case "history-cpu" -> HistoryGoals.cpu(effort);
+          case "history" -> LongHistory.growth(effort);
+          case "history-watch" -> LongHistory.watches(effort);
+
           default -> throw new IllegalArgumentException("no section " + arguments[0]);
         });
   }

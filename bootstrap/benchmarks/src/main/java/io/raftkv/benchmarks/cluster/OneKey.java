@@ -1,7 +1,7 @@
 package io.raftkv.benchmarks.cluster;
 
 import io.raftkv.benchmarks.report.Effort;
-import io.raftkv.benchmarks.report.GoalTable;
+import io.raftkv.benchmarks.report.RatioTable;
 import io.raftkv.benchmarks.store.WorkFolder;
 import java.io.IOException;
 import java.util.List;
@@ -40,7 +40,7 @@ public final class OneKey {
             ? List.of(Operation.PUT_LEADER, Operation.GET_LEADER)
             : List.of(Operation.values());
     Shape usual = shapes.getFirst();
-    GoalTable table = new GoalTable();
+    RatioTable table = new RatioTable();
     try (WorkFolder work = WorkFolder.create("one-key");
         Servers ours = new RaftServers(work.path().resolve("raftkv"), nodes);
         Servers theirs = new EtcdServers(work.path().resolve("etcd"), nodes)) {

@@ -24,22 +24,17 @@ public final class RaftServers extends Servers {
   private static final int STALE = 2;
   private static final String HANDLED = "kvstore_grpc_requests_total";
 
-  private final Path distribution;
   private final int[] grpcPorts;
   private final int[] etcdPorts; // empty if the nodes do not serve etcd's API
 
   public RaftServers(Path folder, int count) {
-    this(distribution(), folder, count, 0, null);
+    this(folder, count, 0, null);
   }
 
   private RaftServers(
-      Path distribution,
-      Path folder,
-      int count,
-      int withEtcdApi,
-      @Nullable Certificates certificates) {
+      Path folder, int count, int withEtcdApi, @Nullable Certificates certificates) {
     super(folder, count, certificates);
-    this.distribution = distribution;
+
     grpcPorts = new int[count];
     etcdPorts = new int[withEtcdApi];
     Arrays.setAll(grpcPorts, _ -> FreePort.find());
@@ -48,12 +43,7 @@ public final class RaftServers extends Servers {
 
   /** Creates servers that serve etcd's API, too. */
   public static RaftServers withEtcdApi(Path folder, int count) {
-    return withEtcdApi(distribution(), folder, count);
-  }
-
-  /** Creates servers of any distribution that serve etcd's API, too. */
-  public static RaftServers withEtcdApi(Path distribution, Path folder, int count) {
-    return new RaftServers(distribution, folder, count, count, null);
+    return new RaftServers(folder, count, count, null);
   }
 
   /** Returns the distribution that is measured. */
@@ -63,7 +53,7 @@ public final class RaftServers extends Servers {
 
   /** Creates servers that serve etcd's API, too, and require mutual TLS. */
   public static RaftServers withTls(Path folder, int count, Certificates certificates) {
-    return new RaftServers(distribution(), folder, count, count, certificates);
+    return new RaftServers(folder, count, count, certificates);
   }
 
   @Override
@@ -75,7 +65,7 @@ public final class RaftServers extends Servers {
   List<String> command(int node) {
     Path data = folder().resolve(nameOf(node));
     List<String> command = new ArrayList<>();
-    command.add(distribution.resolve("bin/kvstore").toString());
+    command.add(distribution().resolve("bin/kvstore").toString());
     command.add("--server.http-addr=" + clientUri(node).getAuthority());
     command.add("--server.grpc-addr=" + grpcUri(node).getAuthority());
     command.add("--storage.data-dir=" + data);

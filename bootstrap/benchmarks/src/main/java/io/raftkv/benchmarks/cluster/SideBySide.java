@@ -1,6 +1,6 @@
 package io.raftkv.benchmarks.cluster;
 
-import io.raftkv.benchmarks.report.GoalTable;
+import io.raftkv.benchmarks.report.RatioTable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +17,7 @@ record SideBySide(Servers ours, Servers theirs) {
   /** The medians of both clusters under one load. */
   record Medians(Sample ours, Sample theirs) {
     /** Adds the rates, the latencies and the processor times to a table. */
-    void addTo(GoalTable table, String what) {
+    void addTo(RatioTable table, String what) {
       table.row(what + ", requests/s", ours.perSecond(), theirs.perSecond());
       table.row("… P50, ms", ours.p50Micros() / MILLIS, theirs.p50Micros() / MILLIS);
       table.row("… P99, ms", ours.p99Micros() / MILLIS, theirs.p99Micros() / MILLIS);

@@ -3,7 +3,7 @@ package io.raftkv.benchmarks.controlplane;
 import io.raftkv.benchmarks.cluster.Program;
 import io.raftkv.benchmarks.cluster.RaftServers;
 import io.raftkv.benchmarks.cluster.Servers;
-import io.raftkv.benchmarks.report.GoalTable;
+import io.raftkv.benchmarks.report.RatioTable;
 import io.raftkv.benchmarks.store.WorkFolder;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,7 +27,7 @@ public final class CheckPerf {
       servers.kill();
       Files.writeString(work.path().resolve("etcdctl.log"), printed);
       WorkFolder.keepLogs(work.path(), "check-perf");
-      GoalTable table = new GoalTable();
+      RatioTable table = new RatioTable();
       table.check("`etcdctl check perf`", printed.lines().anyMatch("PASS"::equals));
       table.row("… writes/s", figure(printed, "Throughput"));
       table.row("… slowest request, ms", 1e3 * figure(printed, "Slowest request"));

@@ -1,8 +1,7 @@
 package io.raftkv.benchmarks.controlplane;
 
 import io.raftkv.benchmarks.report.Effort;
-import io.raftkv.benchmarks.report.Goal;
-import io.raftkv.benchmarks.report.GoalTable;
+import io.raftkv.benchmarks.report.RatioTable;
 import io.raftkv.benchmarks.report.Rounds;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -14,18 +13,18 @@ public final class ClaimedRates {
 
   private static final List<Claim> CLAIMS =
       List.of(
-          new Claim("writes", "puts", 50_000),
-          new Claim("linearizable reads", "gets", 50_000),
-          new Claim("follower reads", "stale-gets", 200_000));
+          new Claim("writes", "puts"),
+          new Claim("linearizable reads", "gets"),
+          new Claim("follower reads", "stale-gets"));
 
-  private record Claim(String what, String load, int perSecond) {}
+  private record Claim(String what, String load) {}
 
   private ClaimedRates() {}
 
   /** Runs the benchmark and returns its section of the report. */
   public static String section(Effort effort) throws IOException, InterruptedException {
     int keys = effort.choose(100_000, 5_000);
-    GoalTable table = Side.newTable();
+    RatioTable table = Side.newTable();
     try (Side theirs = Side.baseline("claims", null);
         Side ours = Side.ours("claims", null)) {
       for (Side side : List.of(theirs, ours)) {
@@ -45,13 +44,11 @@ public final class ClaimedRates {
               claim.what + (batch == 1 ? ", one in a request" : ", 100 in a request") + ", keys/s",
               Rounds.of(own, result -> batch * result.perSecond()),
               Rounds.of(baseline, result -> batch * result.perSecond()),
-              Goal.atLeast(claim.perSecond)
-                  .withoutFailures(own.stream().mapToLong(LoadResult::failed).sum()));
+              own.stream().mapToLong(LoadResult::failed).sum());
           table.row(
               "… P99 of a request, ms",
               Rounds.of(own, result -> result.field("p99")),
-              Rounds.of(baseline, result -> result.field("p99")),
-              Goal.NONE);
+              Rounds.of(baseline, result -> result.field("p99")));
         }
       }
     }

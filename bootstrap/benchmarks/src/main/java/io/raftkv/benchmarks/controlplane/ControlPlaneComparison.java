@@ -3,8 +3,7 @@ package io.raftkv.benchmarks.controlplane;
 import io.raftkv.benchmarks.cluster.Servers;
 import io.raftkv.benchmarks.report.Effort;
 import io.raftkv.benchmarks.report.Figure;
-import io.raftkv.benchmarks.report.Goal;
-import io.raftkv.benchmarks.report.GoalTable;
+import io.raftkv.benchmarks.report.RatioTable;
 import io.raftkv.benchmarks.report.Rounds;
 import io.raftkv.benchmarks.report.Table;
 import java.io.IOException;
@@ -76,7 +75,7 @@ public final class ControlPlaneComparison {
 
   private final Results ours = new Results();
   private final Results theirs = new Results();
-  private final GoalTable goals = Side.newTable();
+  private final RatioTable table = Side.newTable();
   private final Effort effort;
 
   private ControlPlaneComparison(Effort effort) {
@@ -142,7 +141,7 @@ public final class ControlPlaneComparison {
 
   private void measure(Load load, Side side, Results results, boolean notesSize)
       throws InterruptedException {
-    GoalTable.Measurement<LoadResult> round =
+    RatioTable.Measurement<LoadResult> round =
         () -> {
           LoadResult result =
               side.measure(load.argument, keys(effort), effort.choose(load.seconds, 1));
@@ -153,7 +152,7 @@ public final class ControlPlaneComparison {
           }
           return result;
         };
-    results.of(load).add(goals.attempt(label(load), LoadResult.MISSING, round));
+    results.of(load).add(table.attempt(label(load), LoadResult.MISSING, round));
   }
 
   private static int keys(Effort effort) {
@@ -165,57 +164,49 @@ public final class ControlPlaneComparison {
   }
 
   private String summary() {
-    row("fill from a cold start, s", Load.FILL, field("seconds"), Goal.ratioAtMost(2));
-    row("update with a watch, CPU µs", Load.UPDATE, LoadResult::cpuMicros, Goal.ratioAtMost(0.45));
-    row("… requests/s", Load.UPDATE, LoadResult::perSecond, Goal.NONE);
+    row("fill from a cold start, s", Load.FILL, field("seconds"));
+    row("update with a watch, CPU µs", Load.UPDATE, LoadResult::cpuMicros);
+    row("… requests/s", Load.UPDATE, LoadResult::perSecond);
     costs(Load.UPDATE);
-    row("1,000 updates a second, CPU µs", Load.PACED, LoadResult::cpuMicros, Goal.ratioAtMost(0.7));
-    row("… P50, ms", Load.PACED, field("p50"), Goal.ratioAtMost(0.6));
-    row("… P99.9, ms", Load.PACED, field("p999"), Goal.ratioAtMost(0.7));
-    row("get, CPU µs", Load.GET, LoadResult::cpuMicros, Goal.ratioAtMost(0.5));
+    row("1,000 updates a second, CPU µs", Load.PACED, LoadResult::cpuMicros);
+    row("… P50, ms", Load.PACED, field("p50"));
+    row("… P99.9, ms", Load.PACED, field("p999"));
+    row("get, CPU µs", Load.GET, LoadResult::cpuMicros);
     costs(Load.GET);
-    row(
-        "an event to 1,000 watches, CPU µs",
-        Load.FANOUT,
-        LoadResult::cpuMicros,
-        Goal.ratioAtMost(0.6));
-    row("… its delay at 50 writes a second, P99, ms", Load.DELAY, field("p99"), Goal.NONE);
-    row("renewal of a lease, CPU µs", Load.RENEW, LoadResult::cpuMicros, Goal.NONE);
-    row("list, pages/s", Load.LIST, LoadResult::perSecond, Goal.ratioAtLeast(15));
-    row("count, requests/s", Load.COUNT, LoadResult::perSecond, Goal.ratioAtLeast(95));
-    size("resident memory of an empty node, MB", one -> one.empty, Size::megabytes, 180);
-    size("… after all loads, MB", one -> one.loaded, Size::megabytes, 400);
-    size("… the highest peak of any node, MB", one -> one.loaded, Size::peakMegabytes, 512);
-    goals.row("classes loaded by an empty node", Rounds.of(ours.empty, Size::classes).median());
-    return goals.markdown();
+    row("an event to 1,000 watches, CPU µs", Load.FANOUT, LoadResult::cpuMicros);
+    row("… its delay at 50 writes a second, P99, ms", Load.DELAY, field("p99"));
+    row("renewal of a lease, CPU µs", Load.RENEW, LoadResult::cpuMicros);
+    row("list, pages/s", Load.LIST, LoadResult::perSecond);
+    row("count, requests/s", Load.COUNT, LoadResult::perSecond);
+    size("resident memory of an empty node, MB", one -> one.empty, Size::megabytes);
+    size("… after all loads, MB", one -> one.loaded, Size::megabytes);
+    size("… the highest peak of any node, MB", one -> one.loaded, Size::peakMegabytes);
+    table.row("classes loaded by an empty node", Rounds.of(ours.empty, Size::classes).median());
+    return table.markdown();
   }
 
   private static ToDoubleFunction<LoadResult> field(String name) {
     return result -> result.field(name);
   }
 
-  private void row(String what, Load load, ToDoubleFunction<LoadResult> figure, Goal goal) {
+  private void row(String what, Load load, ToDoubleFunction<LoadResult> figure) {
     if (!ours.of(load).isEmpty()) {
-      goals.row(
+      table.row(
           what,
           Rounds.of(ours.of(load), figure),
           Rounds.of(theirs.of(load), figure),
-          goal.withoutFailures(ours.failed(load)));
+          ours.failed(load));
     }
   }
 
   private void costs(Load load) {
-    row("… wake-ups each", load, result -> result.cost().wakeUps(), Goal.NONE);
-    row("… KB allocated each", load, result -> result.cost().allocatedKilobytes(), Goal.NONE);
+    row("… wake-ups each", load, result -> result.cost().wakeUps());
+    row("… KB allocated each", load, result -> result.cost().allocatedKilobytes());
   }
 
   private void size(
-      String what, Function<Results, List<Size>> when, ToDoubleFunction<Size> figure, int most) {
-    goals.row(
-        what,
-        Rounds.of(when.apply(ours), figure),
-        Rounds.of(when.apply(theirs), figure),
-        Goal.atMost(most));
+      String what, Function<Results, List<Size>> when, ToDoubleFunction<Size> figure) {
+    table.row(what, Rounds.of(when.apply(ours), figure), Rounds.of(when.apply(theirs), figure));
   }
 
   private String details() {

@@ -2,8 +2,7 @@ package io.raftkv.benchmarks.controlplane;
 
 import io.raftkv.benchmarks.cluster.Certificates;
 import io.raftkv.benchmarks.report.Effort;
-import io.raftkv.benchmarks.report.Goal;
-import io.raftkv.benchmarks.report.GoalTable;
+import io.raftkv.benchmarks.report.RatioTable;
 import io.raftkv.benchmarks.report.Rounds;
 import io.raftkv.benchmarks.store.WorkFolder;
 import java.io.IOException;
@@ -62,19 +61,14 @@ public final class EverydayLoad {
         pairs.add(run(rate, effort.choose(20, 1)));
       }
     }
-    GoalTable table = Side.newTable();
+    RatioTable table = Side.newTable();
     for (int rate : RATES) {
       String load = rate == 0 ? "idle" : rate + " updates a second";
-      row(table, load + ", CPU % of a core", rate, EverydayLoad::percent, Goal.ratioAtMost(1));
-      row(
-          table,
-          "… of that JIT compilers, %",
-          rate,
-          one -> one.usage().compilerPercent(),
-          Goal.NONE);
-      row(table, "… wake-ups a second", rate, EverydayLoad::wakeUps, Goal.NONE);
+      row(table, load + ", CPU % of a core", rate, EverydayLoad::percent);
+      row(table, "… of that JIT compilers, %", rate, one -> one.usage().compilerPercent());
+      row(table, "… wake-ups a second", rate, EverydayLoad::wakeUps);
       if (rate > 0) {
-        row(table, "… P50, ms", rate, one -> one.field("p50"), Goal.NONE);
+        row(table, "… P50, ms", rate, one -> one.field("p50"));
       }
     }
     return table.markdown();
@@ -99,13 +93,12 @@ public final class EverydayLoad {
     return result.usage().counted().wakeUps() / result.field("seconds");
   }
 
-  private void row(
-      GoalTable table, String what, int rate, ToDoubleFunction<LoadResult> figure, Goal goal) {
+  private void row(RatioTable table, String what, int rate, ToDoubleFunction<LoadResult> figure) {
     List<Pair> rounds = pairs.stream().filter(pair -> pair.rate == rate).toList();
     table.row(
         what,
         Rounds.of(rounds, pair -> figure.applyAsDouble(pair.ours)),
         Rounds.of(rounds, pair -> figure.applyAsDouble(pair.theirs)),
-        goal.withoutFailures(rounds.stream().mapToLong(pair -> pair.ours.failed()).sum()));
+        rounds.stream().mapToLong(pair -> pair.ours.failed()).sum());
   }
 }

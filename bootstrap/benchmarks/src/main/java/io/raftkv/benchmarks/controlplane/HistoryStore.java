@@ -7,12 +7,11 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Servers with JSON documents, for {@link HistoryGoals}. For use by one thread. */
+/** Servers with JSON documents, for {@link LongHistory}. For use by one thread. */
 final class HistoryStore implements AutoCloseable {
   /** The revision of the first write, as etcd's API counts. */
   static final long FIRST_REVISION = 2;
@@ -31,11 +30,11 @@ final class HistoryStore implements AutoCloseable {
   record Content(int keys, int valueBytes, String change) {}
 
   /** Starts nothing. The logs are kept under the name. */
-  HistoryStore(String name, Path distribution, int nodes, Content content) throws IOException {
+  HistoryStore(String name, Content content) throws IOException {
     this.name = "history-" + name;
     this.content = content;
     work = WorkFolder.create(this.name);
-    servers = RaftServers.withEtcdApi(distribution, work.path(), nodes);
+    servers = RaftServers.withEtcdApi(work.path(), 1);
   }
 
   Servers servers() {

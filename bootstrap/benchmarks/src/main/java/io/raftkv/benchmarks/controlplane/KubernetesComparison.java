@@ -10,8 +10,7 @@ import io.raftkv.benchmarks.controlplane.KubernetesScenario.Mark;
 import io.raftkv.benchmarks.controlplane.KubernetesScenario.Result;
 import io.raftkv.benchmarks.report.Effort;
 import io.raftkv.benchmarks.report.Figure;
-import io.raftkv.benchmarks.report.Goal;
-import io.raftkv.benchmarks.report.GoalTable;
+import io.raftkv.benchmarks.report.RatioTable;
 import io.raftkv.benchmarks.report.Rounds;
 import io.raftkv.benchmarks.store.WorkFolder;
 import java.io.IOException;
@@ -23,13 +22,8 @@ import java.util.function.ToDoubleFunction;
 
 /** Compares three nodes of each store in the {@link KubernetesScenario}, in alternating rounds. */
 public final class KubernetesComparison {
-  /**
-   * The goal for a killed leader. etcd elects a leader in about 1.1 s, but writes that it forwarded
-   * to the dead leader wait for a timeout of 7 s. This timeout must not ease the goal.
-   */
-  private static final Goal FAILOVER = Goal.ratioAtMost(1).and(Goal.atMost(1.1));
 
-  private final GoalTable table = new GoalTable();
+  private final RatioTable table = new RatioTable();
 
   private final List<Result> ours = new ArrayList<>();
   private final List<Result> theirs = new ArrayList<>();
@@ -64,17 +58,17 @@ public final class KubernetesComparison {
   private String markdown(Effort effort) {
     String pods = Figure.of(KubernetesScenario.pods(effort));
     String updates = KubernetesScenario.largeUpdates(effort) + " updates of 900 KB";
-    cpu("until the nodes serve", Result::serving, Goal.NONE);
-    cpu("until " + pods + " pods are created", Result::podsCreated, Goal.NONE);
-    cpu("in all, with restarts and " + updates, Result::end, Goal.ratioAtMost(2.3));
-    row("CPU in the warm stretch, s", one -> one.warm().cpuSeconds(), Goal.ratioAtMost(1));
-    row("… JIT compilers, %", one -> one.warm().compilerPercent(), Goal.NONE);
-    requests("before the restarts", Result::withoutFaults, Goal.NONE);
-    requests("when the leader is killed", Result::leaderKilled, FAILOVER);
-    requests("in a rolling restart", Result::rollingRestart, Goal.NONE);
-    requests("after `kill -9` of all nodes", Result::allKilled, Goal.ratioAtMost(3));
-    row("… caches listed anew", one -> one.allKilled().cacheLists(), Goal.atMost(0));
-    row("caches listed anew in the earlier steps", KubernetesComparison::earlierLists, Goal.NONE);
+    cpu("until the nodes serve", Result::serving);
+    cpu("until " + pods + " pods are created", Result::podsCreated);
+    cpu("in all, with restarts and " + updates, Result::end);
+    row("CPU in the warm stretch, s", one -> one.warm().cpuSeconds());
+    row("… JIT compilers, %", one -> one.warm().compilerPercent());
+    requests("before the restarts", Result::withoutFaults);
+    requests("when the leader is killed", Result::leaderKilled);
+    requests("in a rolling restart", Result::rollingRestart);
+    requests("after `kill -9` of all nodes", Result::allKilled);
+    row("… caches listed anew", one -> one.allKilled().cacheLists());
+    row("caches listed anew in the earlier steps", KubernetesComparison::earlierLists);
     return table.markdown();
   }
 
@@ -84,17 +78,17 @@ public final class KubernetesComparison {
         + result.rollingRestart().cacheLists();
   }
 
-  private void cpu(String when, Function<Result, Mark> mark, Goal goal) {
-    row("CPU " + when + ", s", one -> mark.apply(one).cpuSeconds(), goal);
-    row("… elapsed time, s", one -> mark.apply(one).seconds(), Goal.NONE);
+  private void cpu(String when, Function<Result, Mark> mark) {
+    row("CPU " + when + ", s", one -> mark.apply(one).cpuSeconds());
+    row("… elapsed time, s", one -> mark.apply(one).seconds());
   }
 
-  private void requests(String when, Function<Result, Impact> impact, Goal goal) {
-    row("slowest request " + when + ", s", one -> impact.apply(one).slowestSeconds(), goal);
-    row("… failed attempts", one -> impact.apply(one).failures(), Goal.NONE);
+  private void requests(String when, Function<Result, Impact> impact) {
+    row("slowest request " + when + ", s", one -> impact.apply(one).slowestSeconds());
+    row("… failed attempts", one -> impact.apply(one).failures());
   }
 
-  private void row(String what, ToDoubleFunction<Result> figure, Goal goal) {
-    table.row(what, Rounds.of(ours, figure), Rounds.of(theirs, figure), goal);
+  private void row(String what, ToDoubleFunction<Result> figure) {
+    table.row(what, Rounds.of(ours, figure), Rounds.of(theirs, figure));
   }
 }

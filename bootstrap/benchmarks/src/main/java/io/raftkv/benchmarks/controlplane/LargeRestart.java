@@ -5,8 +5,7 @@ import io.raftkv.benchmarks.cluster.RaftServers;
 import io.raftkv.benchmarks.cluster.Servers;
 import io.raftkv.benchmarks.report.Effort;
 import io.raftkv.benchmarks.report.Figure;
-import io.raftkv.benchmarks.report.Goal;
-import io.raftkv.benchmarks.report.GoalTable;
+import io.raftkv.benchmarks.report.RatioTable;
 import io.raftkv.benchmarks.store.WorkFolder;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,7 +25,7 @@ public final class LargeRestart {
 
   /** Runs the benchmark and returns its section of the report. */
   public static String section(Effort effort) throws InterruptedException {
-    GoalTable table = new GoalTable();
+    RatioTable table = new RatioTable();
     // The keys exceed etcd's default quota.
     Map<String, String> quota = Map.of("ETCD_QUOTA_BACKEND_BYTES", Long.toString(8L << 30));
     table.row(
@@ -37,8 +36,7 @@ public final class LargeRestart {
             "RaftKV",
             Double.NaN,
             () -> seconds("raftkv", RaftServers::withEtcdApi, Map.of(), effort)),
-        table.attempt("etcd", Double.NaN, () -> seconds("etcd", EtcdServers::new, quota, effort)),
-        Goal.ratioAtMost(1.5));
+        table.attempt("etcd", Double.NaN, () -> seconds("etcd", EtcdServers::new, quota, effort)));
     return "### The restart of a large node\n\n" + table.markdown();
   }
 

@@ -1,8 +1,7 @@
 package io.raftkv.benchmarks.controlplane;
 
 import io.raftkv.benchmarks.report.Effort;
-import io.raftkv.benchmarks.report.Goal;
-import io.raftkv.benchmarks.report.GoalTable;
+import io.raftkv.benchmarks.report.RatioTable;
 import io.raftkv.benchmarks.report.Rounds;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -17,7 +16,7 @@ public final class PutCost {
 
   /** Runs the benchmark and returns its section of the report. */
   public static String section(Effort effort) throws IOException, InterruptedException {
-    GoalTable table = Side.newTable();
+    RatioTable table = Side.newTable();
     try (Side ours = Side.ours("put-cpu", null);
         Side baseline = Side.baseline("put-cpu", null)) {
       for (Side side : List.of(ours, baseline)) {
@@ -37,12 +36,11 @@ public final class PutCost {
             "put, " + workers + " at a time, CPU µs",
             Rounds.of(own, LoadResult::cpuMicros),
             Rounds.of(others, LoadResult::cpuMicros),
-            Goal.NONE.withoutFailures(own.stream().mapToLong(LoadResult::failed).sum()));
+            own.stream().mapToLong(LoadResult::failed).sum());
         table.row(
             "… of that JIT compilers, %",
             Rounds.of(own, one -> one.usage().compilerPercent()),
-            Rounds.of(others, one -> one.usage().compilerPercent()),
-            Goal.NONE);
+            Rounds.of(others, one -> one.usage().compilerPercent()));
       }
     }
     return "### The processor time of a put\n\n" + table.markdown();

@@ -4,7 +4,7 @@ import io.raftkv.benchmarks.cluster.Certificates;
 import io.raftkv.benchmarks.cluster.EtcdServers;
 import io.raftkv.benchmarks.cluster.RaftServers;
 import io.raftkv.benchmarks.cluster.Servers;
-import io.raftkv.benchmarks.report.GoalTable;
+import io.raftkv.benchmarks.report.RatioTable;
 import io.raftkv.benchmarks.store.WorkFolder;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,10 +56,10 @@ final class Side implements AutoCloseable {
   }
 
   /** Returns an empty table for the two sides. */
-  static GoalTable newTable() {
+  static RatioTable newTable() {
     return VARIANT.isEmpty()
-        ? new GoalTable()
-        : new GoalTable("without " + VARIANT.substring(0, VARIANT.indexOf('=')));
+        ? new RatioTable()
+        : new RatioTable("without " + VARIANT.substring(0, VARIANT.indexOf('=')));
   }
 
   Servers servers() {

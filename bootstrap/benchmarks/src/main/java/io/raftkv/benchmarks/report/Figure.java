@@ -35,11 +35,6 @@ public final class Figure {
     return Double.isNaN(times) || Double.isInfinite(times) ? NONE : of(times) + "×";
   }
 
-  /** Returns the table cell that shows whether an aim is met. */
-  public static String met(boolean met) {
-    return met ? "yes" : "**no**";
-  }
-
   /** Returns the median: the middle sample, or the mean of the two middle samples. */
   public static double median(double... samples) {
     double[] sorted = samples.clone();

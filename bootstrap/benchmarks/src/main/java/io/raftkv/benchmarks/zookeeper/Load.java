@@ -1,10 +1,9 @@
 package io.raftkv.benchmarks.zookeeper;
 
-import io.raftkv.benchmarks.report.Goal;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** The loads of the comparison, with their goals for the rate and for the servers' CPU time. */
+/** The loads of the comparison. */
 enum Load {
   PUTS("puts, 64 under way", 64),
   LONE_PUTS("puts, one at a time", 1),
@@ -21,22 +20,6 @@ enum Load {
   Load(String title, int underWay) {
     this.title = title;
     this.underWay = underWay;
-  }
-
-  Goal rateGoal() {
-    return switch (this) {
-      case PUTS -> Goal.ratioAtLeast(1.5);
-      case LONE_PUTS, LOCKS -> Goal.ratioAtLeast(1);
-      case GETS, STALE_GETS -> Goal.NONE;
-    };
-  }
-
-  Goal cpuGoal() {
-    return switch (this) {
-      case PUTS -> Goal.ratioAtMost(0.8);
-      case LONE_PUTS -> Goal.ratioAtMost(1);
-      case LOCKS, GETS, STALE_GETS -> Goal.NONE;
-    };
   }
 
   static String key(int number) {

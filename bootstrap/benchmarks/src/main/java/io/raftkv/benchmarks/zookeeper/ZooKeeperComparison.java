@@ -5,8 +5,7 @@ import io.raftkv.benchmarks.cluster.RaftServers;
 import io.raftkv.benchmarks.cluster.Servers;
 import io.raftkv.benchmarks.cluster.ZooKeeperServers;
 import io.raftkv.benchmarks.report.Effort;
-import io.raftkv.benchmarks.report.Goal;
-import io.raftkv.benchmarks.report.GoalTable;
+import io.raftkv.benchmarks.report.RatioTable;
 import io.raftkv.benchmarks.report.Rounds;
 import io.raftkv.benchmarks.store.WorkFolder;
 import io.raftkv.benchmarks.zookeeper.Clients.Round;
@@ -25,7 +24,7 @@ public final class ZooKeeperComparison {
   private final Effort effort;
   private final RaftServers ours;
   private final ZooKeeperServers theirs;
-  private final GoalTable table = new GoalTable("ZooKeeper");
+  private final RatioTable table = new RatioTable("ZooKeeper");
 
   private record Start(double seconds, double megabytes) {}
 
@@ -56,11 +55,11 @@ public final class ZooKeeperComparison {
             new Clients(theirs, node -> new ZooKeeperNodeClient(theirs.clientAddress(node)))) {
       measureLoads(a, b);
     }
-    row("resident memory of a node: empty, MB", empty, Start::megabytes, Goal.ratioAtMost(1.7));
-    table.row("… after the loads", megabytes(ours), megabytes(theirs), Goal.ratioAtMost(0.9));
+    row("resident memory of a node: empty, MB", empty, Start::megabytes);
+    table.row("… after the loads", megabytes(ours), megabytes(theirs));
     Results<Start> full = inTurns(() -> restart(ours), () -> restart(theirs));
-    row("all serve after `kill -9` of all: empty, s", empty, Start::seconds, Goal.ratioAtMost(1.4));
-    row("… after the loads", full, Start::seconds, Goal.ratioAtMost(1.4));
+    row("all serve after `kill -9` of all: empty, s", empty, Start::seconds);
+    row("… after the loads", full, Start::seconds);
     return table.markdown();
   }
 
@@ -78,12 +77,12 @@ public final class ZooKeeperComparison {
     Duration time = Duration.ofSeconds(effort.choose(5, 1));
     for (Load load : Load.values()) {
       Results<Round> rounds = inTurns(() -> a.run(load, time), () -> b.run(load, time));
-      row(load.title + ", a second", rounds, Round::perSecond, load.rateGoal());
-      row("… CPU of the servers, µs", rounds, Round::serverMicros, load.cpuGoal());
-      row("… of that JIT compilers", rounds, Round::compilerMicros, Goal.NONE);
-      row("… CPU of the clients, µs", rounds, Round::clientMicros, Goal.NONE);
+      row(load.title + ", a second", rounds, Round::perSecond);
+      row("… CPU of the servers, µs", rounds, Round::serverMicros);
+      row("… of that JIT compilers", rounds, Round::compilerMicros);
+      row("… CPU of the clients, µs", rounds, Round::clientMicros);
       if (load.underWay == 1) {
-        row("… wake-ups of the servers", rounds, Round::wakeUps, Goal.NONE);
+        row("… wake-ups of the servers", rounds, Round::wakeUps);
       }
     }
   }
@@ -99,7 +98,8 @@ public final class ZooKeeperComparison {
     return servers.residentBytes() / 1e6 / servers.count();
   }
 
-  private <T> Results<T> inTurns(GoalTable.Measurement<T> ofOurs, GoalTable.Measurement<T> ofTheirs)
+  private <T> Results<T> inTurns(
+      RatioTable.Measurement<T> ofOurs, RatioTable.Measurement<T> ofTheirs)
       throws IOException, InterruptedException {
     Results<T> results = new Results<>(new ArrayList<>(), new ArrayList<>());
     for (int round = 0; round < effort.rounds(); round++) {
@@ -109,7 +109,7 @@ public final class ZooKeeperComparison {
     return results;
   }
 
-  private <T> void row(String what, Results<T> results, ToDoubleFunction<T> figure, Goal goal) {
-    table.row(what, Rounds.of(results.ours(), figure), Rounds.of(results.theirs(), figure), goal);
+  private <T> void row(String what, Results<T> results, ToDoubleFunction<T> figure) {
+    table.row(what, Rounds.of(results.ours(), figure), Rounds.of(results.theirs(), figure));
   }
 }

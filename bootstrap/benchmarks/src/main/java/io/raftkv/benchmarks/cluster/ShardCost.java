@@ -4,27 +4,26 @@ import io.raftkv.benchmarks.cluster.ManyShards.Idle;
 import io.raftkv.benchmarks.cluster.ShardedServers.Load;
 import io.raftkv.benchmarks.cluster.ShardedServers.Result;
 import io.raftkv.benchmarks.report.Effort;
-import io.raftkv.benchmarks.report.Goal;
-import io.raftkv.benchmarks.report.GoalTable;
+import io.raftkv.benchmarks.report.RatioTable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The figures of the shard benchmarks that have goals. The baseline is RaftKV itself. */
-public final class ShardGoals {
+/** The cost of shards, under load and idle. The baseline is RaftKV itself. */
+public final class ShardCost {
   private static final int SLICES = 12;
   private static final int CONNECTIONS_OF_SLICE = 16;
 
   /** The measurements with one number of shards. */
   private record Step(int shards, Result puts, Result gets) {}
 
-  private ShardGoals() {}
+  private ShardCost() {}
 
   /** Measures, and returns the section of the report. */
   public static String section(Effort effort) throws InterruptedException {
-    GoalTable table = new GoalTable("baseline");
+    RatioTable table = new RatioTable("baseline");
     List<Step> steps = table.attempt("puts", List.of(), () -> grow(effort));
     if (!steps.isEmpty()) {
       Result many = steps.getLast().puts();
@@ -32,8 +31,7 @@ public final class ShardGoals {
       table.row(
           "put with " + steps.getLast().shards() + " shards against none, CPU µs",
           many.cpuMicros(),
-          none.cpuMicros(),
-          Goal.ratioAtMost(2.3));
+          none.cpuMicros());
       table.row("… requests/s", many.perSecond(), none.perSecond());
       table.row("… commands per entry", many.commandsPerEntry(), none.commandsPerEntry());
       many.cost().addTo(table, none.cost());
@@ -54,9 +52,8 @@ public final class ShardGoals {
       table.row(
           many.shards() + " idle shards against none, threads of a node",
           (double) many.threads(),
-          (double) none.threads(),
-          Goal.atMost(150));
-      table.row("… CPU, % of a core", 100 * many.cores(), 100 * none.cores(), Goal.atMost(8));
+          (double) none.threads());
+      table.row("… CPU, % of a core", 100 * many.cores(), 100 * none.cores());
     }
     return "### The cost of shards\n\n" + table.markdown();
   }

@@ -3,21 +3,20 @@ package io.raftkv.benchmarks.cluster;
 import io.raftkv.benchmarks.cluster.SideBySide.Medians;
 import io.raftkv.benchmarks.report.Effort;
 import io.raftkv.benchmarks.report.Figure;
-import io.raftkv.benchmarks.report.Goal;
-import io.raftkv.benchmarks.report.GoalTable;
+import io.raftkv.benchmarks.report.RatioTable;
 import io.raftkv.benchmarks.store.WorkFolder;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 
-/** The loads of {@link OneKey} that have goals, on three nodes, after a shorter warm-up. */
-public final class OneKeyGoals {
-  private final GoalTable table = new GoalTable();
+/** The loads of {@link OneKey} over gRPC on three nodes, after a shorter warm-up. */
+public final class OneKeyOverGrpc {
+  private final RatioTable table = new RatioTable();
   private final Servers ours;
   private final Servers theirs;
   private final Effort effort;
 
-  private OneKeyGoals(Servers ours, Servers theirs, Effort effort) {
+  private OneKeyOverGrpc(Servers ours, Servers theirs, Effort effort) {
     this.ours = ours;
     this.theirs = theirs;
     this.effort = effort;
@@ -28,7 +27,7 @@ public final class OneKeyGoals {
     try (WorkFolder work = WorkFolder.create("one-key");
         Servers ours = new RaftServers(work.path().resolve("raftkv"), Servers.NODES);
         Servers theirs = new EtcdServers(work.path().resolve("etcd"), Servers.NODES)) {
-      String markdown = new OneKeyGoals(ours, theirs, effort).measure();
+      String markdown = new OneKeyOverGrpc(ours, theirs, effort).measure();
       ours.kill();
       theirs.kill();
       return "### One key over gRPC\n\n" + markdown;
@@ -43,15 +42,13 @@ public final class OneKeyGoals {
     table.row(
         "put, the first 10 s of a new cluster, requests/s",
         rate(ours, Operation.PUT_LEADER, 10),
-        baseline,
-        Goal.ratioAtLeast(0.5));
+        baseline);
     var _ = rate(ours, Operation.PUT_LEADER, 35);
     double usual = Figure.median(followerRates(theirs, 3));
     table.row(
         "put, first at a follower, the worst round, requests/s",
         Arrays.stream(followerRates(ours, 5)).min().orElseThrow(),
-        usual,
-        Goal.ratioAtLeast(1));
+        usual);
     for (Operation get : List.of(Operation.GET_LEADER, Operation.GET_FOLLOWER)) {
       var _ = rate(ours, get, 10);
       var _ = rate(theirs, get, 1);
@@ -89,8 +86,8 @@ public final class OneKeyGoals {
             () -> new SideBySide(ours, theirs).inTurns(effort.choose(3, 1), round));
     Sample a = medians.ours();
     Sample b = medians.theirs();
-    Goal goal = shape.equals(Shape.LONE) ? Goal.ratioAtLeast(1.2) : Goal.NONE;
-    table.row(what, a.perSecond(), b.perSecond(), goal);
+
+    table.row(what, a.perSecond(), b.perSecond());
     table.row("… CPU each, µs", a.serverCpuMicros(), b.serverCpuMicros());
     if (operation.kind() == Operation.Kind.PUT) {
       table.row("… commands per entry", a.commandsPerEntry());

@@ -2,8 +2,8 @@ package io.raftkv.benchmarks.report;
 
 import java.io.IOException;
 
-/** A table that compares figures with a baseline and with their goals. Not thread-safe. */
-public final class GoalTable {
+/** A table that compares figures with a baseline. Not thread-safe. */
+public final class RatioTable {
   private final Table table;
   private final StringBuilder failures = new StringBuilder();
 
@@ -13,13 +13,13 @@ public final class GoalTable {
   }
 
   /** Creates a table whose baseline is etcd. */
-  public GoalTable() {
+  public RatioTable() {
     this("etcd");
   }
 
   /** Creates a table with this heading above the baseline. */
-  public GoalTable(String baseline) {
-    table = new Table("what", "RaftKV", baseline, "ratio", "goal", "met");
+  public RatioTable(String baseline) {
+    table = new Table("what", "RaftKV", baseline, "ratio");
   }
 
   /**
@@ -38,33 +38,26 @@ public final class GoalTable {
 
   /** Adds a check that RaftKV should pass. */
   public void check(String what, boolean passes) {
-    table.row(
-        what, passes ? "passes" : "fails", Figure.NONE, Figure.NONE, "passes", Figure.met(passes));
+    table.row(what, passes ? "passes" : "fails", Figure.NONE, Figure.NONE);
   }
 
-  /** Adds a figure that has a goal. */
-  public void row(String what, double figure, double baseline, Goal goal) {
-    row(what, cell(figure), cell(baseline), figure, baseline, goal);
+  /** Adds a figure and its baseline. */
+  public void row(String what, double figure, double baseline) {
+    table.row(what, cell(figure), cell(baseline), Figure.times(figure, baseline));
   }
 
   /** Adds the medians of several rounds, with their ranges. */
-  public void row(String what, Rounds figure, Rounds baseline, Goal goal) {
-    row(what, figure.text(), baseline.text(), figure.median(), baseline.median(), goal);
+  public void row(String what, Rounds figure, Rounds baseline) {
+    table.row(
+        what, figure.text(), baseline.text(), Figure.times(figure.median(), baseline.median()));
   }
 
-  private void row(
-      String what, String shown, String baselineShown, double figure, double baseline, Goal goal) {
-    String met =
-        goal.equals(Goal.NONE) ? Figure.NONE : Figure.met(goal.condition().test(figure, baseline));
-    table.row(what, shown, baselineShown, Figure.times(figure, baseline), goal.text(), met);
+  /** Adds rounds in which requests may have failed, and says so, since failures look fast. */
+  public void row(String what, Rounds figure, Rounds baseline, long failed) {
+    row(failed == 0 ? what : what + " (**" + failed + " failed**)", figure, baseline);
   }
 
-  /** Adds a figure that has no goal. */
-  public void row(String what, double figure, double baseline) {
-    row(what, figure, baseline, Goal.NONE);
-  }
-
-  /** Adds a figure that has neither a baseline nor a goal. */
+  /** Adds a figure that has no baseline. */
   public void row(String what, double figure) {
     row(what, figure, Double.NaN);
   }

@@ -5,8 +5,7 @@ import io.raftkv.benchmarks.cluster.Program;
 import io.raftkv.benchmarks.cluster.RaftServers;
 import io.raftkv.benchmarks.cluster.Servers;
 import io.raftkv.benchmarks.report.Effort;
-import io.raftkv.benchmarks.report.Goal;
-import io.raftkv.benchmarks.report.GoalTable;
+import io.raftkv.benchmarks.report.RatioTable;
 import io.raftkv.benchmarks.report.Rounds;
 import io.raftkv.benchmarks.store.WorkFolder;
 import java.io.IOException;
@@ -25,9 +24,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Measures how much one greedy client harms a quiet one, in RaftKV and in etcd. */
-public final class OverloadGoals {
-  private static final Goal P99 =
-      new Goal("≤ 0.20× or < 50", (ours, theirs) -> ours < 50 || ours <= theirs / 5);
+public final class Overload {
   private static final Pattern ADDRESS = Pattern.compile("\"address\":\"([^\"]*)\"");
 
   /** The greedy clients. Those that may end nodes or remove the keys come last. */
@@ -67,17 +64,17 @@ public final class OverloadGoals {
   }
 
   private final Effort effort;
-  private final GoalTable goals = new GoalTable();
+  private final RatioTable table = new RatioTable();
   private final Map<Case, List<LoadResult>> ours = new EnumMap<>(Case.class);
   private final Map<Case, List<LoadResult>> theirs = new EnumMap<>(Case.class);
 
-  private OverloadGoals(Effort effort) {
+  private Overload(Effort effort) {
     this.effort = effort;
   }
 
   /** Runs the benchmark and returns its section of the report. */
   public static String section(Effort effort) throws InterruptedException {
-    OverloadGoals run = new OverloadGoals(effort);
+    Overload run = new Overload(effort);
     List<Case> cases = chosen("cases", List.of(Case.values()));
     List<String> sides = chosen("sides", List.of("raftkv", "etcd"));
     for (int turn = 0; turn < effort.rounds() * sides.size(); turn++) {
@@ -86,12 +83,12 @@ public final class OverloadGoals {
       while (!left.isEmpty()) {
         Case first = left.remove();
         var _ =
-            run.goals.attempt(
+            run.table.attempt(
                 side + ", from " + first + " on", first, () -> run.useCluster(side, first, left));
       }
     }
     cases.forEach(run::addRows);
-    return "### A quiet client beside a greedy one\n\n" + run.goals.markdown();
+    return "### A quiet client beside a greedy one\n\n" + run.table.markdown();
   }
 
   private static <T> List<T> chosen(String property, List<T> all) {
@@ -141,8 +138,8 @@ public final class OverloadGoals {
       String kvcli = RaftServers.distribution().resolve("bin/kvcli").toString();
       List<String> top =
           List.of(kvcli, "--server", servers.clientUri(0).getAuthority(), "--json", "top");
-      String shown = goals.attempt("kvcli top", "", () -> Program.output(top));
-      goals.check(
+      String shown = table.attempt("kvcli top", "", () -> Program.output(top));
+      table.check(
           "`kvcli top` names the greedy client",
           firstAddress(shown).equals(firstAddress(flood.json())));
     }
@@ -186,65 +183,47 @@ public final class OverloadGoals {
   }
 
   private void addRows(Case of) {
-    row(of, "**" + of.title + "**: P99, ms", "p99", P99);
-    row(of, "… slowest, ms", "max", Goal.NONE);
-    row(
-        of,
-        "… failed requests",
-        "failed",
-        Goal.atMost(0)
-            .withoutFailures(results(ours, of).stream().mapToLong(LoadResult::failed).sum()));
-    row(of, "… lost leases", "lost_leases", Goal.atMost(0));
-    row(of, "… elections", "elections", Goal.atMost(0));
+    row(of, "**" + of.title + "**: P99, ms", "p99");
+    row(of, "… slowest, ms", "max");
+    row(of, "… failed requests", "failed");
+    row(of, "… lost leases", "lost_leases");
+    row(of, "… elections", "elections");
     if (Stream.of(ours, theirs)
         .flatMap(side -> results(side, of).stream())
         .anyMatch(one -> one.field("dead_nodes") > 0)) {
-      row(of, "… dead nodes", "dead_nodes", Goal.atMost(0));
+      row(of, "… dead nodes", "dead_nodes");
     }
     if (of == Case.NONE) {
       return;
     }
-    row(of, "… normal again after, s", "recovery", Goal.atMost(1));
+    row(of, "… normal again after, s", "recovery");
     if (of.isBurst()) {
-      row(of, "… the burst's errors", "greedy_failed", Goal.atMost(0));
-      row(of, "… the burst's time, s", "greedy_seconds", Goal.ratioAtMost(1.5));
+      row(of, "… the burst's errors", "greedy_failed");
+      row(of, "… the burst's time, s", "greedy_seconds");
       return;
     }
-    row(of, "… first in `top` after, s", "top", Goal.atMost(5));
-    row(
-        of,
-        "… the greedy client's " + of.work + "/s",
-        "rate",
-        of == Case.NARROW_WATCHES ? Goal.ratioAtLeast(1) : Goal.NONE);
+    row(of, "… first in `top` after, s", "top");
+    row(of, "… the greedy client's " + of.work + "/s", "rate");
     switch (of) {
       case TENFOLD -> {
-        row(
-            of,
-            "… … % of the peak",
-            one -> 100 * one.perSecond() / one.field("peak"),
-            Goal.atLeast(80));
-        row(
-            of,
-            "… … offered, times the peak",
-            one -> one.field("offered") / one.field("peak"),
-            Goal.atLeast(9));
+        row(of, "… … % of the peak", one -> 100 * one.perSecond() / one.field("peak"));
+        row(of, "… … offered, times the peak", one -> one.field("offered") / one.field("peak"));
       }
       case WATCHES, NARROW_WATCHES -> {
-        row(of, "… slowest new watch with an event, ms", "watch_max", Goal.NONE);
-        row(of, "… slowest 1,000 old events, ms", "catch_up_max", Goal.NONE);
+        row(of, "… slowest new watch with an event, ms", "watch_max");
+        row(of, "… slowest 1,000 old events, ms", "catch_up_max");
       }
-      case LOGINS -> row(of, "… slowest right login, ms", "login_max", Goal.NONE);
+      case LOGINS -> row(of, "… slowest right login, ms", "login_max");
       default -> {}
     }
   }
 
-  private void row(Case of, String what, String field, Goal goal) {
-    row(of, what, result -> result.optional(field), goal);
+  private void row(Case of, String what, String field) {
+    row(of, what, result -> result.optional(field));
   }
 
-  private void row(Case of, String what, ToDoubleFunction<LoadResult> figure, Goal goal) {
-    goals.row(
-        what, Rounds.of(results(ours, of), figure), Rounds.of(results(theirs, of), figure), goal);
+  private void row(Case of, String what, ToDoubleFunction<LoadResult> figure) {
+    table.row(what, Rounds.of(results(ours, of), figure), Rounds.of(results(theirs, of), figure));
   }
 
   private static List<LoadResult> results(Map<Case, List<LoadResult>> side, Case of) {

@@ -4,33 +4,27 @@ import static io.raftkv.benchmarks.controlplane.HistoryStore.fields;
 import static io.raftkv.benchmarks.controlplane.LoadResult.VALUE_BYTES;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.raftkv.benchmarks.cluster.RaftServers;
 import io.raftkv.benchmarks.cluster.Servers;
 import io.raftkv.benchmarks.controlplane.HistoryStore.Content;
 import io.raftkv.benchmarks.report.Effort;
 import io.raftkv.benchmarks.report.Figure;
-import io.raftkv.benchmarks.report.Goal;
-import io.raftkv.benchmarks.report.GoalTable;
+import io.raftkv.benchmarks.report.RatioTable;
 import java.io.IOException;
 import java.net.URLEncoder;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Measures what a long history costs, and how fast it is read. docs/benchmarks.md has the method.
  */
-public final class HistoryGoals {
+public final class LongHistory {
   /** The most updates in one run of the load, whose time is limited. */
   private static final int RUN_UPDATES = 1_000_000;
 
   private static final int READ_KEYS = 50;
-  private static final Goal SLOWDOWN = Goal.ratioAtMost(1.3);
 
   private final HistoryStore store;
   private final Instant filled = Instant.now();
@@ -39,13 +33,13 @@ public final class HistoryGoals {
   /** The rows of the first size, and then the same rows of the second. */
   private final List<Row> rows = new ArrayList<>();
 
-  private record Row(String what, double figure, @Nullable Goal goal) {}
+  private record Row(String what, double figure) {}
 
   private interface Step {
     void run(int round) throws IOException, InterruptedException;
   }
 
-  private HistoryGoals(HistoryStore store) throws IOException, InterruptedException {
+  private LongHistory(HistoryStore store) throws IOException, InterruptedException {
     this.store = store;
     firstValues = store.firstValues();
   }
@@ -57,20 +51,20 @@ public final class HistoryGoals {
     if (first < 100 || second <= first || first % 100 != 0 || second % 100 != 0) {
       throw new IllegalArgumentException("FIRST and SECOND must be rising multiples of 100");
     }
-    GoalTable table = new GoalTable("after " + Figure.of(first));
+    RatioTable table = new RatioTable("after " + Figure.of(first));
     try (HistoryStore store = node("growth", new Content(keys(effort), VALUE_BYTES, "fields"))) {
       store.startAndFill();
-      HistoryGoals goals = new HistoryGoals(store);
-      goals.growAndMeasure(first, first, effort);
-      goals.growAndMeasure(second - first, first, effort);
-      goals.addTo(table);
+      LongHistory history = new LongHistory(store);
+      history.growAndMeasure(first, first, effort);
+      history.growAndMeasure(second - first, first, effort);
+      history.addTo(table);
     }
     try (HistoryStore store = node("new", new Content(keys(effort), VALUE_BYTES, "documents"))) {
       store.startAndFill();
       int updates = Math.min(first, RUN_UPDATES);
       var _ = store.write("bulk", 0, updates);
       String what = "… with " + Figure.of(updates) + " wholly new documents";
-      table.row(what, store.diskShare(), Double.NaN, Goal.atMost(0.5));
+      table.row(what, store.diskShare());
     }
     return "### The history after " + Figure.of(second) + " updates\n\n" + table.markdown();
   }
@@ -84,7 +78,7 @@ public final class HistoryGoals {
   }
 
   private static HistoryStore node(String name, Content content) throws IOException {
-    return new HistoryStore(name, RaftServers.distribution(), 1, content);
+    return new HistoryStore(name, content);
   }
 
   private void growAndMeasure(int updates, int events, Effort effort)
@@ -95,38 +89,35 @@ public final class HistoryGoals {
     }
     Duration age = Duration.between(filled, Instant.now());
     double replayed = store.replay(HistoryStore.FIRST_REVISION, events);
-    add("updates/s, in transactions", updates / seconds, null);
-    add("watch from the first revision, events/s", replayed, null);
-    Goal faster = new Goal("≥ 3", (late, early) -> Math.min(late, early) >= 3);
-    add("… divided by updates/s", replayed * seconds / updates, faster);
+    add("updates/s, in transactions", updates / seconds);
+    add("watch from the first revision, events/s", replayed);
+
+    add("… divided by updates/s", replayed * seconds / updates);
     measureReads(age);
 
     // A snapshot of an unchanged store would write nothing.
     double[] snapshots = millis(5, _ -> store.write("bulk", 0, 100), _ -> store.snapshot());
-    add("snapshot, ms", Figure.median(snapshots), SLOWDOWN);
+    add("snapshot, ms", Figure.median(snapshots));
     Servers servers = store.servers();
-    Goal flat = new Goal("≤ 20 more", (late, early) -> late - early <= 20);
-    add("live heap, MB", (double) servers.liveHeapBytes(0) / 1e6, flat);
+
+    add("live heap, MB", (double) servers.liveHeapBytes(0) / 1e6);
     double diskShare = store.diskShare();
     double[] starts = millis(effort.choose(3, 1), _ -> servers.stop(0), _ -> servers.startAgain(0));
-    add("restart, ms", Figure.median(starts), SLOWDOWN);
+    add("restart, ms", Figure.median(starts));
     long intact = store.firstValues().stream().filter(firstValues::contains).count();
-    Goal all = new Goal("100", (late, early) -> Math.min(late, early) == 100);
-    add(
-        "values of the first revision read back, %",
-        100.0 * (double) intact / firstValues.size(), all);
-    add("disk for each byte of keys and values written", diskShare, bothAtMost(0.5));
+
+    add("values of the first revision read back, %", 100.0 * (double) intact / firstValues.size());
+    add("disk for each byte of keys and values written", diskShare);
   }
 
   private void measureReads(Duration age) throws IOException, InterruptedException {
     List<String> keys = new ArrayList<>();
-    time("diff of 1,000 keys against the start", 2_000, 3, n -> keys.addAll(diff(n)));
-    add("… keys that differ", keys.size() / 3.0, null);
+    time("diff of 1,000 keys against the start", 3, n -> keys.addAll(diff(n)));
+    add("… keys that differ", keys.size() / 3.0);
     keys.replaceAll(key -> URLEncoder.encode(key, UTF_8));
     int stride = keys.size() / READ_KEYS;
     time(
         "a key at an old time",
-        20,
         READ_KEYS,
         n -> {
           Instant at = filled.plus(age.dividedBy(READ_KEYS).multipliedBy(n));
@@ -135,10 +126,9 @@ public final class HistoryGoals {
     List<String> changes = new ArrayList<>();
     time(
         "its last 100 changes",
-        200,
         READ_KEYS,
         n -> changes.addAll(fields("kind", store.get("/history/" + keys.get(n * stride)))));
-    add("… changes returned", (double) changes.size() / READ_KEYS, null);
+    add("… changes returned", (double) changes.size() / READ_KEYS);
   }
 
   /** Reads all pages of a namespace's diff, with the old values, and returns the keys. */
@@ -154,11 +144,10 @@ public final class HistoryGoals {
     return keys;
   }
 
-  private void time(String what, double limit, int rounds, Step step)
-      throws IOException, InterruptedException {
+  private void time(String what, int rounds, Step step) throws IOException, InterruptedException {
     double[] millis = millis(rounds, _ -> {}, step);
-    add(what + ", ms", Figure.median(millis), bothAtMost(limit));
-    add("… slowest", Arrays.stream(millis).max().orElseThrow(), null);
+    add(what + ", ms", Figure.median(millis));
+    add("… slowest", Arrays.stream(millis).max().orElseThrow());
   }
 
   private static double[] millis(int rounds, Step preparation, Step step)
@@ -173,23 +162,15 @@ public final class HistoryGoals {
     return millis;
   }
 
-  private static Goal bothAtMost(double limit) {
-    return new Goal(Goal.atMost(limit).text(), (late, early) -> Math.max(late, early) <= limit);
+  private void add(String what, double figure) {
+    rows.add(new Row(what, figure));
   }
 
-  private void add(String what, double figure, @Nullable Goal goal) {
-    rows.add(new Row(what, figure, goal));
-  }
-
-  private void addTo(GoalTable table) {
+  private void addTo(RatioTable table) {
     int half = rows.size() / 2;
     for (int i = 0; i < half; i++) {
       Row late = rows.get(half + i);
-      if (late.goal() == null) {
-        table.row(late.what(), late.figure(), rows.get(i).figure());
-      } else {
-        table.row(late.what(), late.figure(), rows.get(i).figure(), late.goal());
-      }
+      table.row(late.what(), late.figure(), rows.get(i).figure());
     }
   }
 
@@ -197,7 +178,7 @@ public final class HistoryGoals {
    * Returns the section on a watch of single updates, first at full load and then from the past.
    */
   public static String watches(Effort effort) throws IOException, InterruptedException {
-    GoalTable table = new GoalTable("updates");
+    RatioTable table = new RatioTable("updates");
     Content small = new Content(keys(effort), VALUE_BYTES, "fields");
     for (Content content : List.of(small, new Content(small.keys() / 10, 20_000, "fields"))) {
       try (HistoryStore store = node("watch-" + content.valueBytes(), content)) {
@@ -206,65 +187,11 @@ public final class HistoryGoals {
         long next = store.revision() + 1;
         LoadResult load = store.write("update", effort.choose(10, 1), 0);
         String what = Figure.of(content.valueBytes()) + " bytes, events when the load ends";
-        table.row(what, load.field("events"), load.field("n"), Goal.ratioAtLeast(0.99));
+        table.row(what, load.field("events"), load.field("n"));
         double replayed = store.replay(next, (long) load.field("n"));
-        table.row("… from the past, a second", replayed, load.perSecond(), Goal.ratioAtLeast(3));
+        table.row("… from the past, a second", replayed, load.perSecond());
       }
     }
     return "### A watch at full load\n\n" + table.markdown();
-  }
-
-  /** Returns the section that compares single updates with those of another distribution. */
-  public static String cpu(Effort effort) throws IOException, InterruptedException {
-    Path own = RaftServers.distribution();
-    Path other = Path.of(System.getProperty("raftkv.bench.baseline"));
-    if (hasCache(own) != hasCache(other)) {
-      throw new IllegalArgumentException("only one of the distributions has an AOT cache");
-    }
-    Content content = new Content(keys(effort), VALUE_BYTES, "fields");
-    try (HistoryStore ours = new HistoryStore("cpu", own, Servers.NODES, content);
-        HistoryStore theirs = new HistoryStore("baseline", other, Servers.NODES, content)) {
-      List<HistoryStore> both = List.of(ours, theirs);
-      ours.startAndFill();
-      theirs.startAndFill();
-      var _ = inTurns(both, effort.choose(15, 1)); // warms up
-      int rounds = Integer.getInteger("raftkv.bench.rounds", effort.choose(12, 2));
-      return "### The CPU time of an update\n\n" + inTurns(both, rounds).markdown();
-    }
-  }
-
-  private static GoalTable inTurns(List<HistoryStore> both, int rounds)
-      throws IOException, InterruptedException {
-    // The meters also run between a cluster's rounds, to count the work that it has put off.
-    Usage.Meter ourMeter = Usage.start(both.getFirst().servers());
-    Usage.Meter theirMeter = Usage.start(both.getLast().servers());
-    double[] updates = new double[2];
-    double[][] micros = new double[2][rounds];
-    for (int round = 0; round < rounds; round++) {
-      for (int side : new int[] {round % 2, 1 - round % 2}) {
-        LoadResult load = both.get(side).write("write", 2, 0);
-        updates[side] += load.field("n");
-        micros[side][round] = load.cpuMicros();
-      }
-    }
-    Usage ours = ourMeter.stop();
-    Usage theirs = theirMeter.stop();
-    GoalTable table = new GoalTable("baseline");
-    table.row(
-        "CPU of an update, µs",
-        ours.cpuSeconds() * 1e6 / updates[0],
-        theirs.cpuSeconds() * 1e6 / updates[1],
-        Goal.ratioAtMost(1.05));
-    table.row("… median of the rounds", Figure.median(micros[0]), Figure.median(micros[1]));
-    table.row("… JIT compilers, %", ours.compilerPercent(), theirs.compilerPercent());
-    table.row("… commands per entry", ours.commandsPerEntry(), theirs.commandsPerEntry());
-    table.row("… updates", updates[0], updates[1]);
-    return table;
-  }
-
-  /** Looks for the server's AOT cache, which releases up to 1.2.0 have in lib. */
-  private static boolean hasCache(Path distribution) {
-    return Files.exists(distribution.resolve("libexec/raftkv.aot"))
-        || Files.exists(distribution.resolve("lib/raftkv.aot"));
   }
 }
