@@ -26,6 +26,7 @@ module io.raftkv.bootstrap {
   requires micrometer.registry.prometheus;
   requires org.apache.logging.log4j;
   requires org.apache.logging.log4j.core;
+  requires org.apache.logging.log4j.jul;
   requires org.apache.logging.log4j.layout.template.json;
 
   exports io.raftkv.bootstrap.time to

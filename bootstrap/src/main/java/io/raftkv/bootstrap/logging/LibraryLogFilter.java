@@ -5,20 +5,24 @@ import org.apache.logging.log4j.core.LogEvent;
 import org.apache.logging.log4j.core.filter.AbstractFilter;
 
 /**
- * A filter that makes one line of each exception that Ratis logs, without its stack trace.
+ * A filter that makes one line of each message of Ratis or gRPC, without a stack trace.
  *
- * <p>It drops the errors which Ratis logs whenever a node starts or stops under load. They say that
- * another node's message came too early or too late. The sender repeats the message, so nothing is
- * wrong.
+ * <p>It drops two kinds that are no fault. Ratis logs an error whenever another node's message
+ * comes while this node starts or stops, although the sender repeats it. gRPC warns of each call
+ * whose client has gone before the response.
  */
-final class RatisLogFilter extends AbstractFilter {
+final class LibraryLogFilter extends AbstractFilter {
   /** The exception with which Ratis refuses such a message. */
   static final String NOT_READY = "org.apache.ratis.protocol.exceptions.ServerNotReadyException";
 
   @Override
   public Result filter(LogEvent event) {
     Throwable thrown = event.getThrown();
-    if (thrown == null) {
+    String text = event.getMessage().getFormattedMessage();
+    if (text.equals("Stream Error") && event.getLoggerName().endsWith(".NettyServerHandler")) {
+      return Result.DENY;
+    }
+    if (thrown == null && text.equals(oneLine(text))) {
       return Result.NEUTRAL;
     }
     Throwable error = thrown;
@@ -29,11 +33,23 @@ final class RatisLogFilter extends AbstractFilter {
       error = error.getCause();
     }
     LogManager.getLogger(event.getLoggerName())
-        .log(
-            event.getLevel(),
-            "{}: {}",
-            event.getMessage().getFormattedMessage(),
-            JulBridge.summary(thrown));
+        .log(event.getLevel(), oneLine(thrown == null ? text : text + ": " + summary(thrown)));
     return Result.DENY;
+  }
+
+  /** Returns the exception, its root cause, and the line where the root cause was thrown. */
+  private static String summary(Throwable thrown) {
+    Throwable root = thrown;
+    for (int depth = 0; depth < 20 && root.getCause() != null; depth++) {
+      root = root.getCause();
+    }
+    StackTraceElement[] trace = root.getStackTrace();
+    return thrown
+        + (thrown.getCause() == null ? "" : ", caused by " + root)
+        + (trace.length == 0 ? "" : " at " + trace[0]);
+  }
+
+  private static String oneLine(String text) {
+    return text.replaceAll("\\s*\\R\\s*", " ");
   }
 }

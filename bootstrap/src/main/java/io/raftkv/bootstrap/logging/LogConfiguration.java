@@ -34,7 +34,8 @@ final class LogConfiguration extends AbstractConfiguration {
 
   /** The libraries that log at info about themselves only. */
   static final List<String> LIBRARIES =
-      List.of("org.xnio", "org.jboss", "io.undertow", "org.apache.ratis", "software.amazon");
+      List.of(
+          "org.xnio", "org.jboss", "io.undertow", "io.grpc", "org.apache.ratis", "software.amazon");
 
   private final Level level;
   private final @Nullable String jsonTemplate;
@@ -72,7 +73,8 @@ final class LogConfiguration extends AbstractConfiguration {
     }
     LIBRARIES.forEach(name -> addLogger(name, new LoggerConfig(name, Level.WARN, true)));
     if (!level.isLessSpecificThan(Level.DEBUG)) {
-      getLoggerConfig("org.apache.ratis").addFilter(new RatisLogFilter());
+      getLoggerConfig("org.apache.ratis").addFilter(new LibraryLogFilter());
+      getLoggerConfig("io.grpc").addFilter(new LibraryLogFilter());
     }
   }
 

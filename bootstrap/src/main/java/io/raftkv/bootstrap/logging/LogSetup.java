@@ -20,6 +20,7 @@ import org.apache.logging.log4j.core.LoggerContext;
 import org.apache.logging.log4j.core.config.AbstractConfiguration;
 import org.apache.logging.log4j.core.config.Configurator;
 import org.apache.logging.log4j.core.config.LoggerConfig;
+import org.apache.logging.log4j.jul.Log4jBridgeHandler;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -127,7 +128,9 @@ public final class LogSetup {
     // Not reconfigure(), which begins with Log4j's defaults and would keep their shutdown hook.
     LoggerContext context = Configurator.initialize(configuration);
     AuditTrail.logAtEveryLevel();
-    JulBridge.install(); // both copies of gRPC, ours and that of Ratis, use the JDK's logging
+    // gRPC uses the JDK's logging. What libraries log there below a warning is about themselves.
+    Log4jBridgeHandler.install(true, null, false);
+    java.util.logging.Logger.getLogger("").setLevel(java.util.logging.Level.WARNING);
     return context;
   }
 
@@ -160,7 +163,7 @@ public final class LogSetup {
   /** Shortens the stack traces of Ratis, and drops its errors that mean nothing. */
   public static void filterRatis(AbstractConfiguration configuration) {
     LoggerConfig ratis = new LoggerConfig("org.apache.ratis", Level.ALL, true);
-    ratis.addFilter(new RatisLogFilter());
+    ratis.addFilter(new LibraryLogFilter());
     configuration.addLogger(ratis.getName(), ratis);
   }
 }

@@ -13,16 +13,20 @@ import org.apache.logging.log4j.message.SimpleMessage;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-final class RatisLogFilterTest {
+final class LibraryLogFilterTest {
   private static final String LOGGER = "org.apache.ratis.server.leader.LogAppenderDaemon";
 
   private static Filter.Result filter(@Nullable Throwable thrown) {
-    return new RatisLogFilter()
+    return filter(LOGGER, "the appender failed", thrown);
+  }
+
+  private static Filter.Result filter(String logger, String text, @Nullable Throwable thrown) {
+    return new LibraryLogFilter()
         .filter(
             Log4jLogEvent.newBuilder()
-                .setLoggerName(LOGGER)
+                .setLoggerName(logger)
                 .setLevel(Level.WARN)
-                .setMessage(new SimpleMessage("the appender failed"))
+                .setMessage(new SimpleMessage(text))
                 .setThrown(thrown)
                 .build());
   }
@@ -30,7 +34,7 @@ final class RatisLogFilterTest {
   @Test
   void messageToANodeThatIsNotReadyIsNoError() throws ReflectiveOperationException {
     Throwable notReady =
-        Class.forName(RatisLogFilter.NOT_READY)
+        Class.forName(LibraryLogFilter.NOT_READY)
             .asSubclass(Throwable.class)
             .getConstructor(String.class)
             .newInstance("current state is CLOSING");
@@ -38,6 +42,23 @@ final class RatisLogFilterTest {
       assertEquals(Filter.Result.DENY, filter(notReady));
       assertEquals(Filter.Result.DENY, filter(new IOException(notReady)));
       assertEquals(List.of(), log.lines());
+    }
+  }
+
+  @Test
+  void aClientThatLeavesBeforeItsResponseCausesNoWarning() {
+    String grpc = "io.grpc.netty.shaded.io.grpc.netty.NettyServerHandler";
+    try (LogLines log = new LogLines(Level.INFO, grpc)) {
+      assertEquals(Filter.Result.DENY, filter(grpc, "Stream Error", new IOException("reset")));
+      assertEquals(List.of(), log.lines());
+    }
+  }
+
+  @Test
+  void aTextOfSeveralLinesBecomesOne() {
+    try (LogLines log = new LogLines(Level.INFO, LOGGER)) {
+      assertEquals(Filter.Result.DENY, filter(LOGGER, "it is\r\n  slow", null));
+      assertEquals(List.of("WARN it is slow"), log.lines());
     }
   }
 

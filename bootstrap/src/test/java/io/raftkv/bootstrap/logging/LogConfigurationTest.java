@@ -58,6 +58,7 @@ final class LogConfigurationTest {
         context -> {
           context.getLogger("org.apache.ratis.server").info("a");
           context.getLogger("org.apache.ratis.server").warn("b");
+          context.getLogger("io.grpc.Context").info("c");
           context.getLogger("io.raftkv").info("d");
           context.getLogger("io.raftkv").debug("e");
         });
