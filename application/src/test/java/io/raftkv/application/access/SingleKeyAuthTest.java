@@ -10,11 +10,11 @@ import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.Origin;
 import io.raftkv.application.api.auth.AuthReply;
 import io.raftkv.application.api.auth.Credentials;
-import io.raftkv.application.port.RealTime;
 import io.raftkv.application.port.auth.AuditEvent;
 import io.raftkv.application.port.auth.AuditLog;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Decision;
+import io.raftkv.testkit.time.RealTime;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.api.Origin;
 import io.raftkv.application.fairness.ClientRequest;
-import io.raftkv.application.port.RealTime;
 import io.raftkv.application.port.auth.AttemptLimiter;
 import io.raftkv.application.port.auth.Passwords;
 import io.raftkv.application.trace.RequestTrace;
+import io.raftkv.testkit.time.RealTime;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.application.port.RealTime;
 import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.key.Value;
+import io.raftkv.testkit.time.RealTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.raftkv.application.fairness;
 
-import io.raftkv.application.port.RealTime;
+import io.raftkv.testkit.time.RealTime;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.PriorityQueue;

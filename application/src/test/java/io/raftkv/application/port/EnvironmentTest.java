@@ -2,6 +2,7 @@ package io.raftkv.application.port;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.raftkv.testkit.time.RealTime;
 import java.time.Instant;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;

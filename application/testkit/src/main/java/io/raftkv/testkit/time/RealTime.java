@@ -14,10 +14,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 
 /** A scheduler for tests that run in real time, on the JDK's timer and common pool. */
-public final class RealTime implements Scheduler {
+public class RealTime implements Scheduler {
   public static final Scheduler SCHEDULER = new RealTime();
 
-  private RealTime() {}
+  protected RealTime() {}
 
   /** Returns an environment with this scheduler, the wall clock, and real random numbers. */
   public static Environment environment(InstantSource clock) {
