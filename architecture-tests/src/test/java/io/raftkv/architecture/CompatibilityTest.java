@@ -58,14 +58,8 @@ final class CompatibilityTest {
   /** The breaks since the kept release. No example of the manual uses these members. */
   private static final List<String> ANNOUNCED =
       List.of(
-          "io.raftkv.application.api.admin.Snapshots.backup: METHOD_ADDED_TO_INTERFACE",
-          "io.raftkv.application.api.admin.Snapshots.backup: METHOD_REMOVED",
-          "io.raftkv.application.api.auth.Accounts.updateUser: METHOD_ADDED_TO_INTERFACE",
-          "io.raftkv.application.api.kv.SizesReply$Size.<init>: CONSTRUCTOR_REMOVED",
-          "io.raftkv.domain.access.LeaseOwner.<init>: CONSTRUCTOR_REMOVED",
-          "io.raftkv.domain.access.Scope.<init>: CONSTRUCTOR_REMOVED",
-          "io.raftkv.domain.command.TwoPhaseCommand$RecordedOutcome.<init>: CONSTRUCTOR_REMOVED",
-          "io.raftkv.domain.dedup.ClientSession$Completed.<init>: CONSTRUCTOR_REMOVED");
+          "io.raftkv.application.port.log.SnapshotStore.keepsHistory: METHOD_REMOVED",
+          "io.raftkv.embedded.ForwardingSnapshotStore.keepsHistory: METHOD_REMOVED");
 
   @TempDir Path folder;
 
@@ -91,31 +85,17 @@ final class CompatibilityTest {
     assertEquals(ANNOUNCED, breaks, "docs/upgrades.md must name each break");
   }
 
-  /**
-   * A type that a public signature leads to must be listed, and is checked unless it says why not.
-   */
   @Test
-  void theManualNamesAllTypesThatSignaturesLeadTo() throws IOException {
+  void theManualNamesThePublicTypesOfTheServer() throws IOException {
     String manual = Files.readString(House.ROOT.resolve("docs/upgrades.md"));
     String section =
-        manual.substring(
-            manual.indexOf("### Public Java types"), manual.indexOf("### Former names"));
-    Set<String> internal = new HashSet<>();
-    for (String name : PublicApi.signatures(House.ROOT).keySet()) {
-      String simple = name.replaceAll(".*/", "");
-      if (name.matches("io/raftkv/(domain|application(?!/(api|port)/))/[^$]*")
-          && !simple.equals("DomainOnly")) {
-        assertTrue(section.contains("`" + simple + "`"), "docs/upgrades.md lacks " + name);
-      }
-      if (PublicApi.isInternal(name)) {
-        internal.add(simple);
-        Path source =
-            House.ROOT.resolve(name.split("/", -1)[2] + "/src/main/java/" + name + ".java");
-        assertTrue(
-            Files.readString(source).contains("<p>Internal: "), "mark " + name + " as internal");
-      }
+        manual.substring(manual.indexOf("### Public Java types"), manual.indexOf("## The formats"));
+    Set<String> compared = PublicApi.signatures(House.ROOT).keySet();
+    for (String name : PublicApi.OF_SERVER) {
+      assertTrue(compared.contains("io/raftkv/" + name), name + " is gone");
+      assertTrue(
+          section.contains("`" + name.replaceAll(".*/", "") + "`"), "upgrades.md lacks " + name);
     }
-    assertEquals(PublicApi.INTERNAL, internal);
   }
 
   @Test

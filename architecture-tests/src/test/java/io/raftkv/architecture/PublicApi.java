@@ -3,7 +3,6 @@ package io.raftkv.architecture;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.classfile.AccessFlags;
-import java.lang.classfile.Attributes;
 import java.lang.classfile.ClassBuilder;
 import java.lang.classfile.ClassElement;
 import java.lang.classfile.ClassFile;
@@ -46,31 +45,27 @@ import java.util.zip.ZipOutputStream;
  * private members. {@code keep-api.sh} runs this file from its source.
  */
 final class PublicApi {
-  /** The modules whose exported packages are public. Of application, only two parts are. */
+  /** The modules whose exported packages are public. */
   private static final Pattern MODULES =
       Pattern.compile(
-          "io\\.raftkv\\.(client(\\.(spring|testing|shedlock|integration))?|protocol.*|application"
-              + "|testkit|embedded|member.*)");
+          "io\\.raftkv\\.(client(\\.(spring|testing|shedlock|integration))?|protocol.*"
+              + "|embedded|member.*)");
 
-  private static final Pattern USE_CASES =
-      Pattern.compile("io\\.raftkv\\.application\\.(?!(api|port)\\b).*");
-
-  /** The types that public signatures name, but whose own members may change. */
-  static final Set<String> INTERNAL =
+  /** The server's own types that docs/testing.md uses, with their nested types. */
+  static final Set<String> OF_SERVER =
       Set.of(
-          "AdminBootstrap",
-          "ApiKeyUsage",
-          "AuthState",
-          "BlockStore",
-          "GroupCommit",
-          "HistoryPart",
-          "ReadGate",
-          "ReplicatedStore",
-          "StandbyFeed",
-          "StateImage",
-          "StateLoader",
-          "StateMachine",
-          "WatchHub");
+          "application/api/Refusal",
+          "application/api/admin/SnapshotReply",
+          "application/port/backup/BackupStore",
+          "application/port/log/AppendReply",
+          "application/port/log/LogStart",
+          "application/port/log/ReplicatedLog",
+          "application/port/log/ReplicatedState",
+          "application/port/log/SnapshotStore",
+          "domain/command/CommandBatch",
+          "domain/command/LogEntry",
+          "testkit/ReplicatedLogContract",
+          "testkit/backup/BackupStoreContract");
 
   private static final Pattern OWN_TYPE = Pattern.compile("io/raftkv/[\\w/$]+");
 
@@ -108,7 +103,7 @@ final class PublicApi {
 
   /**
    * Returns the types of the public packages, and all types that their signatures lead to, by their
-   * internal names. An {@link #INTERNAL} type has no members here.
+   * internal names. An {@linkplain #isInternal internal} type has no members here.
    */
   static Map<String, byte[]> signatures(Path root) throws IOException {
     TreeMap<String, Path> all = new TreeMap<>();
@@ -119,7 +114,8 @@ final class PublicApi {
         for (Path file : files.filter(PublicApi::isNamedClass).toList()) {
           String name = classes.relativize(file).toString().replace(".class", "");
           all.put(name, file);
-          if (packages.contains(name.replaceFirst("/[^/]*$", "").replace('/', '.'))) {
+          if (isOfServer(name)
+              || packages.contains(name.replaceFirst("/[^/]*$", "").replace('/', '.'))) {
             due.add(name);
           }
         }
@@ -145,9 +141,13 @@ final class PublicApi {
     return signatures;
   }
 
-  static boolean isInternal(String name) {
-    return name.matches("io/raftkv/(domain|application)/.*")
-        && INTERNAL.contains(name.replaceAll(".*/", ""));
+  private static boolean isOfServer(String name) {
+    return OF_SERVER.contains(name.replaceAll("^io/raftkv/|\\$.*", ""));
+  }
+
+  /** Returns whether programs may pass the type on, but use none of its members. */
+  private static boolean isInternal(String name) {
+    return name.matches("io/raftkv/(domain|application|testkit)/.*") && !isOfServer(name);
   }
 
   /** Returns the types in the signatures of a type's members, its supertypes and its cases. */
@@ -181,7 +181,6 @@ final class PublicApi {
     return module.exports().stream()
         .filter(exports -> MODULES.matcher(module.name()).matches() && !exports.isQualified())
         .map(ModuleDescriptor.Exports::source)
-        .filter(name -> !USE_CASES.matcher(name).matches())
         .collect(Collectors.toSet());
   }
 
@@ -191,19 +190,13 @@ final class PublicApi {
 
   private static void copySignature(ClassBuilder copy, ClassElement element) {
     switch (element) {
-      case MethodModel method when isVisible(method.flags()) && !isDomainOnly(method) ->
+      case MethodModel method when isVisible(method.flags()) ->
           copy.transformMethod(method, MethodTransform.dropping(part -> part instanceof CodeModel));
       case FieldModel field when isVisible(field.flags()) -> copy.with(field);
       case MethodModel _, FieldModel _ -> {}
       case NestMembersAttribute _, RecordAttribute _, SourceFileAttribute _ -> {}
       default -> copy.with(element);
     }
-  }
-
-  private static boolean isDomainOnly(MethodModel method) {
-    return method.findAttribute(Attributes.runtimeInvisibleAnnotations()).stream()
-        .flatMap(all -> all.annotations().stream())
-        .anyMatch(one -> one.className().equalsString("Lio/raftkv/domain/DomainOnly;"));
   }
 
   private static boolean isVisible(AccessFlags flags) {

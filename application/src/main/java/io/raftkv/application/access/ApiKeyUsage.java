@@ -20,8 +20,6 @@ import java.util.function.Supplier;
  * lost.
  *
  * <p>Thread-safe.
- *
- * <p>Internal: any release may change its members.
  */
 public final class ApiKeyUsage {
   /** The precision of the recorded times. */

@@ -33,8 +33,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A user who has the name but is no admin is changed only by a reset. Each node with that
  * setting resets the password as it starts, and never later, whether it leads or not.
- *
- * <p>Internal: any release may change its members.
  */
 public final class AdminBootstrap {
   /** The first user's name, and also the password if none is configured. */

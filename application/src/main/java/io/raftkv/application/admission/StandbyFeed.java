@@ -7,8 +7,6 @@ import java.util.function.LongSupplier;
 /**
  * The parts with which a node serves its changes to a standby cluster.
  *
- * <p>Internal: any release may change its members.
- *
  * @param clockMillis returns the cluster's time
  */
 public record StandbyFeed(ChangeLog changes, ChangeCodec codec, LongSupplier clockMillis) {}

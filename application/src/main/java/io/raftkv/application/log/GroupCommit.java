@@ -33,8 +33,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. Group commit has no thread of its own: it runs on the threads that submit
  * commands, and on those that complete the log's futures. An event loop sends the commands of one
  * turn together, and gets their replies in one task.
- *
- * <p>Internal: any release may change its members.
  */
 public final class GroupCommit {
   /** The approximate memory of a waiting command besides its keys and values. */

@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
  * Lets a read through once the local state is fresh enough for it. The gate also remembers whether
  * the state has caught up with the log since the process started. Before that, the state lacks part
  * of the log, and no decision may rest on it. Each group has one gate. Thread-safe.
- *
- * <p>Internal: any release may change its members.
  */
 public final class ReadGate {
   private static final CompletableFuture<ReadBarrier.Reached> OPEN =

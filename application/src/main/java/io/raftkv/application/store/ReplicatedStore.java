@@ -62,8 +62,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The key-value store over the state machine. Writes go through group commit, and reads through the
  * read gate.
- *
- * <p>Internal: any release may change its members.
  */
 public final class ReplicatedStore implements KeyValueStore {
   private static final CompletableFuture<ReadBarrier.Reached> RECOVERING =

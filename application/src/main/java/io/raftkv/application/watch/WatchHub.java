@@ -28,8 +28,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>One turn of the loop reports everything that was published since the last turn. So each change
  * costs less when there are many.
- *
- * <p>Internal: any release may change its members.
  */
 public final class WatchHub implements PermittedWatches {
   /**

@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  * <p>One thread changes the auth state while any number of threads read it. A reader sees each
  * entry completely, but several reads may see different moments. If this matters, it takes the
  * {@link #revision} first, and decides again if the revision has changed by the end.
- *
- * <p>Internal: any release may change its members.
  */
 public final class AuthState {
   /** The largest number of users. */

@@ -4,11 +4,7 @@ import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.ValueStore;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The place where a history keeps its blocks and index pages. Thread-safe.
- *
- * <p>Internal: any release may change its members.
- */
+/** The place where a history keeps its blocks and index pages. Thread-safe. */
 public interface BlockStore {
   HistoryCodec codec();
 

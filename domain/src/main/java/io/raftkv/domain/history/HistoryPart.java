@@ -7,8 +7,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * A part of the history in a snapshot. The beginning comes first, and parts of one type ascend.
  * Attachments precede their block. Blocks and pages precede their segment.
- *
- * <p>Internal: any release may change its members.
  */
 public sealed interface HistoryPart {
   /** Returns the value in this part; null if it has none. */

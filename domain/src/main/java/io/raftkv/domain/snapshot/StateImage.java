@@ -29,8 +29,6 @@ import org.jspecify.annotations.Nullable;
  * <p>The history since that view is kept until the image is closed, so close it soon. If this takes
  * more memory than {@link Retention#imageBytes}, the image {@linkplain #isVoid becomes void}. An
  * image is created on the apply thread, read by any one thread and closed by any.
- *
- * <p>Internal: any release may change its members.
  */
 public final class StateImage implements StateSource, OwnedKeys {
   private final KeySpace keySpace;

@@ -27,11 +27,7 @@ import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Builds a state from a snapshot, unseen until the state machine installs it. Not thread-safe.
- *
- * <p>Internal: any release may change its members.
- */
+/** Builds a state from a snapshot, unseen until the state machine installs it. Not thread-safe. */
 public final class StateLoader extends StateCheck {
   @DomainOnly public final KeySpace keySpace;
   @DomainOnly public final DeadlineIndex deadlines = new DeadlineIndex();

@@ -55,8 +55,6 @@ import org.jspecify.annotations.Nullable;
  * <p>One thread at a time calls {@link #apply}, in log order. Any thread may call the other
  * methods, unless they say otherwise. The {@link #view()} changes only after an entry has been
  * applied completely, so a reader at a view's revision never sees half a command.
- *
- * <p>Internal: any release may change its members.
  */
 public final class StateMachine {
   /**
