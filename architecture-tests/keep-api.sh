@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds a commit, and keeps its public signatures. CompatibilityTest then compares the code with that commit, too.
+# Builds a commit, and keeps its public signatures. CompatibilityTest then compares the code with only that commit.
 # Usage: keep-api.sh COMMIT. Needs Maven, and a JDK 25 or newer in JAVA_HOME.
 set -euo pipefail
 commit=${1:?usage: keep-api.sh COMMIT}
@@ -16,5 +16,6 @@ git archive "$commit" | tar -x -C "$work"
 )
 "$java" architecture-tests/src/test/java/io/raftkv/architecture/PublicApi.java "$work" "$work/api.jar.gz"
 kept=architecture-tests/src/test/resources/api
+rm -f "$kept"/*
 mv "$work/api.jar.gz" "$kept/$(git rev-parse --short=8 "$commit^{commit}").jar.gz"
 ls "$kept"/*

@@ -45,8 +45,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Checks with japicmp that programs written for each kept {@link PublicApi} still link and compile.
- * {@code keep-api.sh} keeps the API of another commit.
+ * Checks with japicmp that programs written for the kept {@link PublicApi} still link and compile.
+ * {@code keep-api.sh} keeps that of the last release.
  */
 final class CompatibilityTest {
   private static final Path KEPT = House.ROOT.resolve("architecture-tests/src/test/resources/api");

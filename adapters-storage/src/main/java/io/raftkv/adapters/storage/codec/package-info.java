@@ -3,18 +3,18 @@
  * snapshots hold outcomes and the auth state.
  *
  * <pre>
- * commandBatch := format:u8 (1 to 12)  proposedAtMillis:i64  count:u32  command*
+ * commandBatch := format:u8 (1 to 13)  proposedAtMillis:i64  count:u32  command*
  * command  := 1 put | 2 delete | 3 batch | 4 setDeadline | 5 expire | 6 once
  *           | 7 by | 8 changeAccess | 9 txn | 10 setStoreId (the number is the command's tag:u8)
- *           | 11 grantLease | 12 revokeLease | 13 endLeases | 14 putLeased   (only in format 2)
- *           | 20 deleteRange | 21 orderedTxn | 22 compact | 23 bumpRevision   (only in format 2)
- *           | 24 shardStep   (only in format 4)
- *           | 34 grantLease owner   (only in format 5)
- *           | 35 fencedOnce   (only in format 6)
- *           | 36 standbyCommand   (only in format 7)
- *           | 37 checkpointLeases   (only in format 10)
- *           | 38 label (0 | 1 author:u128) command (after its tag: not 38)   (only in format 12)
- *           | 39 fingerprint:u64 (6 once | 35 fencedOnce)   (only in format 13)
+ *           | 11 grantLease | 12 revokeLease | 13 endLeases | 14 putLeased   (since format 2)
+ *           | 20 deleteRange | 21 orderedTxn | 22 compact | 23 bumpRevision   (since format 2)
+ *           | 24 shardStep   (since format 4)
+ *           | 34 grantLease owner   (since format 5)
+ *           | 35 fencedOnce   (since format 6)
+ *           | 36 standbyCommand   (since format 7)
+ *           | 37 checkpointLeases   (since format 10)
+ *           | 38 label (0 | 1 author:u128) command (after its tag: not 38)   (since format 12)
+ *           | 39 fingerprint:u64 (6 once | 35 fencedOnce)   (since format 13)
  * label    := (0 | 1 millis:u64 nonce:u64, the id of the change)  length:u16 message in UTF-8
  * put      := key value deadlineMillis:i64 precondition
  * delete   := key precondition
@@ -23,7 +23,7 @@
  * txn      := count:u32 comparison*  batch (if all comparisons hold)  batch (otherwise)
  * comparison := key relation:u8 (1 equal, 2 not equal, 3 less, 4 greater)
  *             (1 version:i64 | 2 createRevision:i64 | 3 modRevision:i64 | 4 value
- *             | 5 leaseId:u64, only in format 2)
+ *             | 5 leaseId:u64, since format 2)
  * setDeadline := key deadlineMillis:i64
  * expire   := count:u32 (key revision:i64)*
  * once     := clientLength:u8 client sequence:u64
@@ -35,7 +35,7 @@
  * setStoreId := storeId:u64, not 0
  * grantLease := leaseId:u64 timeToLiveMillis:u64     revokeLease := leaseId:u64
  * owner    := 0 (none) | 1 (the users without a root) | 2 key (the users with this root)
- *           | 3 holder:id owner (which is 1 or 2; only in format 13)
+ *           | 3 holder:id owner (which is 1 or 2; since format 13)
  * checkpointLeases := term:u64 number:u64 count:u32
  *             (leaseId:u64 grantIndex:u64 remainingMillis:u64)*
  * endLeases := term:u64 count:u32 (leaseId:u64 grantIndex:u64)*
@@ -48,7 +48,7 @@
  *           | 13 addRole namedRole | 14 deleteRole role:text | 15 grantPermission role:text permission
  *           | 16 revokePermission role:text range | 17 grantRole userId role:text atMillis:i64
  *           | 18 revokeRole userId role:text atMillis:i64 | 19 enableAuth tokenSecret:text
- *           | 20 disableAuth   (13 to 20 only in format 3)
+ *           | 20 disableAuth   (13 to 20 since format 3)
  *           | 21 updateUser userId privileges (expected) privileges atMillis:i64   (format 13)
  * privileges := role scope count:u32 namedRole:text* disabled:u8
  * deleteRange := count:u32 range*  keysAtMost:u32 bytesAtMost:u64 whole:u8 deletedBefore:u64
@@ -62,7 +62,7 @@
  * rewrite  := key flags:u8 (1 value, 2 lifetime)  value?  (deadlineMillis:i64 leaseId:u64)?
  * compact  := revision:u64     bumpRevision := above:u64
  * precondition := 0 none | 1 exists | 2 absent | 3 version:i64 | 4 count:u8 revision:i64*
- * key      := length:u16 bytes | 0:u16 length:u32 bytes (longer keys, only in format 2)
+ * key      := length:u16 bytes | 0:u16 length:u32 bytes (longer keys, since format 2)
  * value    := length:u32 bytes
  * shardStep := 1 range replicas (add) | 2 shardId:u64 stage:u8 nextEpoch:u8 (set stage)
  *           | 3 shardId:u64 (remove) | 4 epoch:u64 transfer range (release)
@@ -84,7 +84,7 @@
  *           | 2 id mutations shardWrites (0 | 1 recorded) (commit)
  *           | 3 id mutations (resolve) | 4 id (forget) | 5 millis:u64 (pause)
  *           | 6 count:u32 range* recorded (record outcome; format 6)
- * recorded := client:text sequence:u64 [0 fingerprint:u64 (only in format 13)] outcome
+ * recorded := client:text sequence:u64 [0 fingerprint:u64 (since format 13)] outcome
  * shardWrites := count:u32 (shardId:u64 mutations)*
  * mutations := count:u32 (1 key value deadlineMillis:i64 leaseId:u64
  *           | 2 key deadlineMillis:i64 leaseId:u64 (the value stays) | 3 range (delete))*
@@ -145,17 +145,17 @@
  *             lastUsedMillis:i64
  * revokedToken := id userId expiresMillis:i64
  * role     := 1 read | 2 write | 3 admin      scope := 0xFFFF (all keys) or count:u16 key*
- *             | 0xFFFE key (the root) count:u16 key*   (only in format 3)
- *             | 0xFFFD tenancy scope (which has a root; only in format 13)
+ *             | 0xFFFE key (the root) count:u16 key*   (since format 3)
+ *             | 0xFFFD tenancy scope (which has a root; since format 13)
  * tenancy  := id sinceMillis:i64 count:u32 (range revision:u64 isEmpty:u8)*
  * id       := u128, a UUID                    text  := length:u8 UTF-8
  *
  * standbyCommand := 1 primary:u64 token:u64 discards:u8 (follow) | 2 successor:u64 (demote)
  *           | 3 forced:u8 (promote) | 4 roleKind:u8 (end the role) | 5 expected:u64 role standbyStep
- *           | 6 expected:u64 (take over) | 7 revision:u64 (compact)   (both only in format 8)
+ *           | 6 expected:u64 (take over) | 7 revision:u64 (compact)   (both since format 8)
  * standbyStep := 1 revision:u64 (begin a copy) | 2 count:u32 event* count:u32 keyState* (copy)
  *           | 3 shardStep (which amends the auth state) | 4 count:u32 record* (replay)
- *           | 5 count:u32 record* (replay with own revisions; only in format 8)
+ *           | 5 count:u32 record* (replay with own revisions; since format 8)
  * role     := roleKind:u8 (0 copying, 1 following, 2 demoted, 3 promoted)  peer:u64  token:u64
  *             (0 | 1 position)  completeMillis:i64
  * changeBatch := format:u8  storeId:u64  position (from)  position (to)  completeMillis:i64
@@ -188,7 +188,7 @@
  * historyBlock := sealed(historyRecord*)      indexPage := sealed(indexEntry*)
  * sealed(x) := 1 length:u32 x | 2 length:u32 (of x) and x as one Zstandard frame
  * historyRecord := kind:u8 (0 keys, 1 events, 2 moved)  revision:d  index:d  term:d  atMillis:d
- *             [3 label | 4 (the last label)]   (only in snapshots of format 18)
+ *             [3 label | 4 (the last label)]   (since snapshots of format 18)
  *             (0 | 1 author:u128 | 2 (the last author))  left:n (changes in later records)
  *             count:n event*  count:n keyChange*
  * keyChange := kind:u8 (0 put, 1 delete, 2 expire, 3 ttl)  flags:u8 (1 conditional, 2 has a version
@@ -209,11 +209,9 @@
  *             ordinal:u32
  * </pre>
  *
- * <p>A batch has format 2 only if it uses what version 0.1.0 does not know: a command with a tag
- * above 10, or a comparison of a lease. It has format 3 only if it changes named roles, enables or
- * disables authentication, or gives a user a root. It has format 4 only if it has a step of a shard
- * or of an intent. The grammar marks what needs the formats 5 to 10. Format 11 is needed to grant
- * or copy a lease whose id has its top bit set, or to attach a key to it.
+ * <p>Batches are written in format 12, or in 13 if a command needs that. The grammar marks the
+ * format that has brought each part, and a reader takes all of them in any format. Format 11 has
+ * brought leases whose id has its top bit set. Batches of changes are written in format 5, or in 6.
  *
  * <p>All numbers are big-endian. A reader trusts no length: it never allocates more than the bytes
  * that are left to read, or 32 MiB for compressed bytes.

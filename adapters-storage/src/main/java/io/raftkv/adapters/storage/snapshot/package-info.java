@@ -4,7 +4,7 @@
  * <pre>
  * folder   := snapshot-(applied index, 20 digits).rkv ...
  * snapshot := header block* end
- * header   := "RKVSNP"  version:u16 (3 to 17)  appliedIndex:u64  revision:u64  keys:u64
+ * header   := "RKVSNP"  version:u16 (2 to 19)  appliedIndex:u64  revision:u64  keys:u64
  *             clockMillis:i64  stateHash:u128  createdAtMillis:i64  appliedTerm:u64
  *             crc32c:u32 (over the 72 bytes before)
  * block    := type:u8  length:u32  payloadCrc32c:u32  crc32c:u32 (over the 9 bytes before)  payload
@@ -52,14 +52,17 @@
  *
  * <p>Numbers are big-endian. Keys ascend over all blocks. Nothing may follow the end block.
  *
- * <p>A state without a store identity is written as version 3, one with an identity as version 4.
- * Version 5 is a restored state to which nothing has been applied yet; it has no store identity.
- * Version 6 is a state that has something that version 0.1.0 does not know: leases, keys of more
- * than 65,535 bytes, outcomes with a number above 15, or a compaction by a command. Version 7 has
- * entries of the auth state with a number above 4: named roles, the switch that enables
- * authentication, or a user with a root. Version 8 has shards. Version 9 has a lease with an owner,
- * or keeps expired keys. Version 10 requires fences. Version 13 belongs to a group that is no plain
- * primary.
+ * <p>A state is written as version 17, or as 19 if it has something of that version. Its leases are
+ * of type 24. A node's own snapshot wraps that in version 18, or in 11 if it has no history.
+ * Earlier releases have written the lowest version that held the state:
+ *
+ * <p>Version 3 is a state without a store identity, and version 4 one with an identity. Version 5
+ * is a restored state to which nothing has been applied yet; it has no store identity. Version 6 is
+ * a state that has something that version 0.1.0 does not know: leases, keys of more than 65,535
+ * bytes, outcomes with a number above 15, or a compaction by a command. Version 7 has entries of
+ * the auth state with a number above 4: named roles, the switch that enables authentication, or a
+ * user with a root. Version 8 has shards. Version 9 has a lease with an owner, or keeps expired
+ * keys. Version 10 requires fences. Version 13 belongs to a group that is no plain primary.
  *
  * <p>Version 11 lists files of the value package, and refers to the values in them. A reference has
  * the entry's part of the state hash, so a start reads no value. Such a snapshot never leaves its
@@ -73,8 +76,9 @@
  * <p>Version 14 lists the blocks and index pages of the history instead. The beginning comes first,
  * and the parts of each type ascend. Attachments precede their block. Blocks and pages precede
  * their segment. An empty value stands for one that was damaged at the node that sent the snapshot.
+ * Version 18 is the same, and its blocks may have labels.
  *
- * <p>Backups leave the history out. A node that asks for it gets version 12 or 14 with all values
+ * <p>Backups leave the history out. A node that asks for it gets version 12 or 18 with all values
  * and no files.
  *
  * <p>A reader checks a block header's checksum before it allocates memory for the payload. In the

@@ -196,7 +196,7 @@ public final class Settings {
           "storage.erase_interval",
           SettingType.DURATION,
           "168h",
-          "how often a node with values on disk erases the old values there; 0 means never");
+          "how often a node erases the compacted values from its files; 0 means never");
 
   public static final Setting<Boolean> DEFRAG_KEEPS_HISTORY =
       TABLE.shared(
