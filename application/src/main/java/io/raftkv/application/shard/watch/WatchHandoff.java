@@ -18,8 +18,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows watched keys that a transfer has taken from one group to another. It makes sure that a
- * subscription of the watch reads the part of the target's history in which they arrive.
+ * The search for the revision at which a transfer's target has acquired watched keys. It subscribes
+ * the watch to the target before that revision. The package description has the protocol.
  */
 final class WatchHandoff implements ReplicaSelector.Listener {
   private final ShardedWatch watch;
