@@ -7,7 +7,10 @@ import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.access.Credential;
 import java.time.InstantSource;
 
-/** The time by which a credential ends. While the store's time is in doubt, it is the later one. */
+/**
+ * The time against which an API key's expiry is checked. While the store's time is in doubt, this
+ * is the latest time that may be true, so that an expired key is never accepted.
+ */
 final class CredentialTime {
   private CredentialTime() {}
 

@@ -33,7 +33,10 @@ public final class ReadPreview {
   /** The bytes by which other writes may enlarge the reads beyond their limit after the check. */
   static final long GROWTH_BYTES = 12L << 20;
 
-  /** The most keys whose check trusts a replica that may lag. They cannot grow by much. */
+  /**
+   * The most keys that a transaction may read and still pass without a read barrier. This replica
+   * may lag, but so few values are unlikely to have grown by more than {@link #GROWTH_BYTES}.
+   */
   private static final int LAGGING_KEYS_MAX = 4;
 
   private static final CompletableFuture<Optional<WriteReply>> PASSED =
@@ -89,7 +92,9 @@ public final class ReadPreview {
     }
     return keys > LAGGING_KEYS_MAX
         ? afterBarrier(isTooLarge)
-        : isTooLarge.get().thenCompose(seemsSo -> seemsSo ? afterBarrier(isTooLarge) : PASSED);
+        : isTooLarge
+            .get()
+            .thenCompose(seemsTooLarge -> seemsTooLarge ? afterBarrier(isTooLarge) : PASSED);
   }
 
   private CompletableFuture<Optional<WriteReply>> afterBarrier(
@@ -105,8 +110,8 @@ public final class ReadPreview {
               return isTooLarge
                   .get()
                   .thenApply(
-                      is ->
-                          is && !isRetry.getAsBoolean()
+                      exceedsLimit ->
+                          exceedsLimit && !isRetry.getAsBoolean()
                               ? Optional.of(TOO_LARGE)
                               : Optional.empty());
             });

@@ -37,7 +37,10 @@ public record ResumeToken(List<ShardPosition> positions, List<PendingTransfer> p
    */
   public record PendingTransfer(RangeTransfer transfer, long revision) {}
 
-  /** Returns the position after only so many changes of the revision that led to this token. */
+  /**
+   * Returns a token for resuming within a revision. This token must be the one that came with that
+   * revision's changes. A watch from the result skips the first {@code delivered} of them.
+   */
   public ResumeToken partly(int delivered) {
     List<ShardPosition> earlier = new ArrayList<>(positions);
     earlier.set(
