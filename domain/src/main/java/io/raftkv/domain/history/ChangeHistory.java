@@ -254,9 +254,7 @@ public final class ChangeHistory {
         break;
       }
       countEviction(oldest.from(), oldest.to(), oldest.to().revision(), byCount);
-      if (!byCount) {
-        recent.shrinkOldestPending();
-      }
+
       dropUpTo(oldest.to());
     }
     recent.trim(

@@ -1,7 +1,5 @@
 package io.raftkv.domain.history;
 
-import io.raftkv.domain.mvcc.JoinedChanges;
-import io.raftkv.domain.mvcc.KeyChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -22,8 +20,8 @@ final class RecentRecords {
   private long eventBytes; // the part of those that events take
   private Mark boundary;
 
-  /** A record with its memory. It is not whole if it lacks the versions that it has replaced. */
-  private record Slot(HistoryRecord record, long bytes, boolean isWhole) {
+  /** A record with its memory. */
+  private record Slot(HistoryRecord record, long bytes) {
     long eventBytes() {
       return record.changes().changes().isEmpty() ? bytes : record.eventBytes();
     }
@@ -57,7 +55,7 @@ final class RecentRecords {
 
   void add(HistoryRecord record) {
     long bytes = record.changes().approximateBytes() + record.eventBytes();
-    slots.add(new Slot(record, bytes, true));
+    slots.add(new Slot(record, bytes));
     pendingBytes += bytes;
     eventBytes += slots.getLast().eventBytes();
   }
@@ -85,7 +83,7 @@ final class RecentRecords {
     return records;
   }
 
-  /** Returns the whole record that has reached or skipped the revision; null if there is none. */
+  /** Returns the record that has reached or skipped the revision; null if there is none. */
   @Nullable HistoryRecord reaching(long revision) {
     if (slots.isEmpty()) {
       return null;
@@ -101,7 +99,7 @@ final class RecentRecords {
     if (!reaches(at, revision)) { // the guess holds if each later record has the next revision
       at = Math.min(last, Ring.search(slots, slot -> slot.record.to().revision() >= revision));
     }
-    return reaches(at, revision) && slots.get(at).isWhole ? slots.get(at).record : null;
+    return reaches(at, revision) ? slots.get(at).record : null;
   }
 
   private boolean reaches(int at, long revision) {
@@ -117,21 +115,6 @@ final class RecentRecords {
       pendingBytes -= passed.bytes;
       eventBytes -= passed.eventBytes();
       cachedBytes += passed.bytes;
-    }
-  }
-
-  /**
-   * Frees the old values of the oldest pending record if it only removes keys. The change log does
-   * not need them, and so gets past a deletion that overflows a history in the heap.
-   */
-  void shrinkOldestPending() {
-    Slot whole = slots.get(cached);
-    List<KeyChange> changes = whole.record.changes().changes();
-    if (!changes.isEmpty() && JoinedChanges.areRemovals(changes)) {
-      HistoryRecord bare = whole.record.with(JoinedChanges.withoutReplaced(changes));
-      long bytes = bare.changes().approximateBytes() + bare.eventBytes();
-      slots.set(cached, new Slot(bare, bytes, false));
-      pendingBytes += bytes - whole.bytes;
     }
   }
 

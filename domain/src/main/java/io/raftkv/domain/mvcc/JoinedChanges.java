@@ -51,23 +51,4 @@ public final class JoinedChanges extends AbstractList<KeyChange> implements Rand
     }
     return bytes;
   }
-
-  /** Returns whether each of the changes removes its key. */
-  public static boolean areRemovals(List<KeyChange> changes) {
-    return switch (changes) {
-      case RemovedKeys _ -> true;
-      case JoinedChanges joined -> joined.parts.stream().allMatch(JoinedChanges::areRemovals);
-      default -> changes.stream().allMatch(change -> change.now().isTombstone());
-    };
-  }
-
-  /** Returns the changes without the versions that they have replaced. */
-  public static List<KeyChange> withoutReplaced(List<KeyChange> changes) {
-    return switch (changes) {
-      case RemovedKeys removed -> removed.withoutVersions();
-      case JoinedChanges joined ->
-          new JoinedChanges(joined.parts.stream().map(JoinedChanges::withoutReplaced).toList());
-      default -> changes.stream().map(change -> change.with(change.now(), null)).toList();
-    };
-  }
 }

@@ -238,7 +238,7 @@ public final class KeySpace {
 
   private BulkRemoval addedToHistory(BulkRemoval removal) {
     if (removal.totals().keys() > 0) {
-      long bytes = removal.totals().historyBytes(VERSION_OVERHEAD_BYTES, true);
+      long bytes = removal.totals().historyBytes(VERSION_OVERHEAD_BYTES);
       history.add(new RemovedInBulk(removal, removal.revision(), bytes));
       historyBytes += bytes;
       bytesSinceCompaction += bytes;

@@ -72,8 +72,8 @@ public final class KeyTotals {
   }
 
   /** Returns what the removed keys count as in the history, with this overhead for each. */
-  long historyBytes(long overheadBytes, boolean withValues) {
-    return keys * overheadBytes + keyBytes + (withValues ? oldValueBytes : 0);
+  long historyBytes(long overheadBytes) {
+    return keys * overheadBytes + keyBytes + oldValueBytes;
   }
 
   public long digestHigh() {

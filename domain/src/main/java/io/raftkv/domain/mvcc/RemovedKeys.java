@@ -3,8 +3,6 @@ package io.raftkv.domain.mvcc;
 import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.key.Key;
 import java.util.AbstractList;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The keys that a {@link BulkRemoval} has taken from one leaf. Their changes are created as they
@@ -15,14 +13,14 @@ public final class RemovedKeys extends AbstractList<KeyChange> {
   private final KeyChange.Kind kind;
   private final long revision;
   private final SortedKeys keys;
-  private final VersionedValue @Nullable [] versions;
+  private final VersionedValue[] versions;
   private final KeyTotals totals;
 
   RemovedKeys(
       KeyChange.Kind kind,
       long revision,
       SortedKeys keys,
-      VersionedValue @Nullable [] versions,
+      VersionedValue[] versions,
       KeyTotals totals) {
     this.kind = kind;
     this.revision = revision;
@@ -38,8 +36,9 @@ public final class RemovedKeys extends AbstractList<KeyChange> {
 
   @Override
   public KeyChange get(int position) {
-    VersionedValue removed = versions == null ? null : versions[position];
-    return new KeyChange(kind, key(position), VersionedValue.tombstone(revision, removed), false);
+
+    return new KeyChange(
+        kind, key(position), VersionedValue.tombstone(revision, versions[position]), false);
   }
 
   public Key key(int position) {
@@ -48,7 +47,7 @@ public final class RemovedKeys extends AbstractList<KeyChange> {
 
   /** Returns the version that the key had before its removal. */
   public VersionedValue version(int position) {
-    return Objects.requireNonNull(versions)[position];
+    return versions[position];
   }
 
   public KeyTotals totals() {
@@ -60,10 +59,6 @@ public final class RemovedKeys extends AbstractList<KeyChange> {
   }
 
   long approximateBytes() {
-    return totals.historyBytes(KeyChange.OVERHEAD_BYTES, versions != null);
-  }
-
-  RemovedKeys withoutVersions() {
-    return new RemovedKeys(kind, revision, keys, null, totals);
+    return totals.historyBytes(KeyChange.OVERHEAD_BYTES);
   }
 }
