@@ -108,10 +108,8 @@ public final class StateLoader extends StateCheck {
 
   @Override
   public void add(HistoryEntry entry) {
-    if (blocks != null) {
-      keys.flush();
-      history.add(entry);
-    }
+    keys.flush();
+    history.add(entry);
   }
 
   @Override

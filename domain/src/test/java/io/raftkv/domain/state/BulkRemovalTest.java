@@ -16,7 +16,6 @@ import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.Changes;
-import io.raftkv.domain.mvcc.JoinedChanges;
 import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.mvcc.VersionedValue;
@@ -260,11 +259,7 @@ final class BulkRemovalTest {
   private static List<List<?>> changes(StateMachine machine, long revision) {
     Changes changes = Objects.requireNonNull(machine.history().at(revision));
     List<List<?>> all = new ArrayList<>();
-    all.add(
-        List.of(
-            changes.approximateBytes(),
-            JoinedChanges.areRemovals(changes.changes()),
-            changes.with(JoinedChanges.withoutReplaced(changes.changes())).approximateBytes()));
+    all.add(List.of(changes.approximateBytes()));
     for (KeyChange change : changes.changes()) {
       VersionedValue before = change.before();
       all.add(

@@ -48,16 +48,10 @@ import org.junit.jupiter.api.Test;
 final class HistorySnapshotTest {
   private static final Retention AMPLE = new Retention(1_000, 1 << 20);
   private static final long LEASE = 7;
-  private static final ValueStore KEEPS_HISTORY =
-      new ValueStore() {
-        @Override
-        public boolean keepsHistory() {
-          return true;
-        }
-      };
 
   private static StateMachine machine(Retention retention) {
-    return new StateMachine(retention, RequestLimits.STANDARD, KEEPS_HISTORY, ChangeListener.NONE);
+    return new StateMachine(
+        retention, RequestLimits.STANDARD, ValueStore.HEAP, ChangeListener.NONE);
   }
 
   private static void apply(StateMachine machine, Command... commands) {

@@ -54,11 +54,6 @@ final class IndexSnapshotFuzzTest implements FuzzTarget<byte[]> {
         public int thresholdBytes() {
           return 0;
         }
-
-        @Override
-        public boolean keepsHistory() {
-          return true;
-        }
       };
 
   private final SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(1));

@@ -20,12 +20,11 @@ final class SnapshotPolicyTest {
 
   private long valueBytes;
   private long nanos = 123_456_789_000L;
-  private boolean keepsHistory = true;
+
   private final SnapshotPolicy policy = policy(10_000, 1, () -> 0);
 
   private SnapshotPolicy policy(long every, int groups, DoubleSupplier random) {
-    return new SnapshotPolicy(
-        every, () -> groups, () -> keepsHistory, () -> valueBytes, random, () -> nanos);
+    return new SnapshotPolicy(every, () -> groups, () -> valueBytes, random, () -> nanos);
   }
 
   private void write(int large, int small) {
@@ -149,17 +148,6 @@ final class SnapshotPolicyTest {
     long counted = Adaptation.EARLY_SNAPSHOT.count();
     tested.snapshotStarted();
     assertEquals(counted, Adaptation.EARLY_SNAPSHOT.count());
-  }
-
-  @Test
-  void aHistoryInTheHeapHalvesTheIntervalAndGetsNoSnapshotByAge() {
-    keepsHistory = false;
-    SnapshotPolicy tested = policy(0, 1, () -> 0.5);
-    nanos += TimeUnit.DAYS.toNanos(1);
-    tested.applied(0, 1, 31 * MIB);
-    assertFalse(tested.isDue());
-    tested.applied(0, 1, MIB);
-    assertTrue(tested.isDue());
   }
 
   @Test

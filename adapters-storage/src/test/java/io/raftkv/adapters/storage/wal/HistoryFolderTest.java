@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.storage.cipher.DataKey;
 import io.raftkv.adapters.storage.cipher.DataKeys;
-import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.offline.Progress;
 import io.raftkv.adapters.storage.offline.inspect.Verifier;
@@ -201,7 +200,6 @@ final class HistoryFolderTest {
     try (Node node = new Node(folder, DataKeys.none())) {
       node.fill().write(new Command.Put(Key.of("later"), Value.of("v"), 0, Precondition.NONE));
     }
-    Files.writeString(folder.resolve(DataDirectory.VALUES_ON_DISK), "");
 
     StandaloneToCluster.Ready ready =
         StandaloneToCluster.of(folder, DataKeys.none(), Progress.NONE)

@@ -127,7 +127,7 @@ final class PowerLossTest {
     private int durable;
 
     private boolean lostPower;
-    private boolean keptHistory = true; // in all processes so far
+
     private boolean hasReadBlocks;
 
     /** The number of starts after which acknowledged batches were missing. */
@@ -191,7 +191,7 @@ final class PowerLossTest {
           hasValueFiles
               ? new StateMachine(WITH_BLOCKS, RequestLimits.STANDARD, values, ChangeListener.NONE)
               : Batches.machine(values, 100);
-      keptHistory &= values.keepsHistory();
+
       OpenedLog.Result result;
       try {
         result =
@@ -247,7 +247,7 @@ final class PowerLossTest {
         for (long revision : List.of(machine.keySpace().floor(), machine.view().revision())) {
           assertEquals(Batches.contents(model, revision), Batches.contents(machine, revision));
         }
-        if (machine.history().hasBlocks()) {
+        if (hasValueFiles) {
           checkHistory(model, machine);
         }
       } catch (UnreadableValueException e) {
@@ -258,9 +258,7 @@ final class PowerLossTest {
     private void checkHistory(StateMachine model, StateMachine machine) {
       long newest = machine.view().revision();
       long floor = machine.past().floor(List.of(KeyRange.ALL));
-      if (keptHistory) {
-        assertEquals(Math.max(0, newest - WITH_BLOCKS.revisions()), floor);
-      }
+      assertEquals(Math.max(0, newest - WITH_BLOCKS.revisions()), floor);
       for (long revision : List.of(floor, (floor + newest) / 2)) {
         Map<Key, Value> found = new TreeMap<>();
         machine

@@ -102,7 +102,7 @@ public final class Server implements GroupAdapters {
             .create(
                 cluster,
                 process,
-                settings.node(process, values.hasFiles()),
+                settings.node(process),
                 clock,
                 disk,
                 this,

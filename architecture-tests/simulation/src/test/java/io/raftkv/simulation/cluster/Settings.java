@@ -174,7 +174,7 @@ public record Settings(
   }
 
   /** Returns the options of a server, which is busy now and then. */
-  NodeOptions node(SimulatedProcess process, boolean hasFiles) {
+  NodeOptions node(SimulatedProcess process) {
     WriteTurns turns =
         new WriteTurns(1, () -> process.nanoTime() / 1_000_000_000 % 4 == 0, process);
     return new NodeOptions(
@@ -203,7 +203,7 @@ public record Settings(
         /* watchReadBytes= */ Long.MAX_VALUE,
         /* fetchBytes= */ 4L * valueBytes,
         historyRetention,
-        hasFiles ? eraseInterval : Duration.ZERO,
+        eraseInterval,
         /* electionTimeout= */ Duration.ofSeconds(1),
         fairness());
   }

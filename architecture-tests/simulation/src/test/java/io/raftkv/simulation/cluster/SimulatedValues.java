@@ -1,6 +1,7 @@
 package io.raftkv.simulation.cluster;
 
 import io.raftkv.adapters.storage.codec.HistoryBlockCodec;
+import io.raftkv.adapters.storage.value.GroupValues;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.port.log.ValueLog;
 import io.raftkv.application.port.log.ValueReplicas;
@@ -85,11 +86,6 @@ final class SimulatedValues implements ValueLog, BlockStore {
   }
 
   @Override
-  public boolean keepsHistory() {
-    return thresholdBytes < Integer.MAX_VALUE;
-  }
-
-  @Override
   public Value keep(Value value) {
     if (value.size() < thresholdBytes) {
       return value.inMemory();
@@ -99,8 +95,8 @@ final class SimulatedValues implements ValueLog, BlockStore {
   }
 
   @Override
-  public @Nullable BlockStore blocks() {
-    return keepsHistory() ? this : null;
+  public BlockStore blocks() {
+    return thresholdBytes < Integer.MAX_VALUE ? this : GroupValues.off().blocks();
   }
 
   @Override

@@ -46,10 +46,6 @@ final class ValueDisk implements ErasureState.Storage {
         cluster.hasOnlyDisks ? 100 : simulator.random().oneOf(Integer.MAX_VALUE, 100, 1024);
   }
 
-  boolean hasFiles() {
-    return thresholdBytes < Integer.MAX_VALUE;
-  }
-
   /** Returns the value log for a replica that is opened. */
   SimulatedValues open(long group) {
     SimulatedValues opened = new SimulatedValues(simulator, thresholdBytes, this::isLow);
@@ -156,7 +152,7 @@ final class ValueDisk implements ErasureState.Storage {
     if (isLow()) {
       return Optional.of("the disk of " + server.name() + " stays low");
     }
-    return hasFiles() && isErasurePending()
+    return isErasurePending()
         ? Optional.of("the erasure at " + server.name() + " does not end")
         : Optional.empty();
   }

@@ -133,7 +133,7 @@ final class ReplicaApplier {
     try (image) {
       StoredSnapshot snapshot = StoredSnapshot.of(image);
       if (simulator.random().chance(WITH_HISTORY) || !image.history().isEmpty()) {
-        replica.requireFiles().add(StoredSnapshot.withHistory(image, simulator));
+        replica.requireFiles().add(StoredSnapshot.withHistory(image));
       } else {
         snapshot.verify(); // now, since most snapshots are never loaded
         replica.requireFiles().add(snapshot);

@@ -7,19 +7,13 @@ import io.raftkv.adapters.storage.snapshot.SnapshotWriter;
 import io.raftkv.application.api.admin.Snapshot;
 import io.raftkv.application.port.NewerFormatException;
 import io.raftkv.application.port.log.ReplicatedState;
-import io.raftkv.domain.dedup.RequestLimits;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.key.Value;
-import io.raftkv.domain.mvcc.Retention;
-import io.raftkv.domain.mvcc.ValueStore;
 import io.raftkv.domain.snapshot.StateCheck;
 import io.raftkv.domain.snapshot.StateImage;
 import io.raftkv.domain.snapshot.StateLoader;
 import io.raftkv.domain.snapshot.StateSink;
 import io.raftkv.domain.snapshot.StateSource;
-import io.raftkv.domain.state.ChangeListener;
-import io.raftkv.domain.state.StateMachine;
-import io.raftkv.simulation.engine.Simulator;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -34,42 +28,13 @@ public record StoredSnapshot(AppliedState view, Value file) {
     return new StoredSnapshot(state.view(), Value.wrap(out.toByteArray()));
   }
 
-  /** Writes a state with its history, and checks that a node with enough room gets all of that. */
-  static StoredSnapshot withHistory(StateImage image, Simulator simulator) throws IOException {
+  /** Writes a state with its history. */
+  static StoredSnapshot withHistory(StateImage image) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    if (!image.history().isEmpty()) {
-      var _ =
-          SnapshotWriter.write(
-              image, new SnapshotHeader(image.view(), image.view().clockMillis()), List.of(), out);
-      return of(out.toByteArray());
-    }
     var _ =
         SnapshotWriter.write(
-            image,
-            new SnapshotHeader(image.view(), image.view().clockMillis()),
-            List.of(),
-            image.changes(),
-            out);
-    StoredSnapshot snapshot = new StoredSnapshot(image.view(), Value.wrap(out.toByteArray()));
-    StateMachine loaded =
-        new StateMachine(
-            new Retention(Integer.MAX_VALUE, 1L << 40),
-            RequestLimits.STANDARD,
-            new SimulatedHistory(),
-            ChangeListener.NONE);
-    snapshot.installInto(ReplicatedState.of(loaded));
-    simulator.check(
-        loaded.history().backFrom(image.revision()).size() == image.changes().size(),
-        () -> "the history in the snapshot of entry " + snapshot.index() + " contradicts its keys");
-    return snapshot;
-  }
-
-  /** Keeps history, and all values in the heap. */
-  private record SimulatedHistory() implements ValueStore {
-    @Override
-    public boolean keepsHistory() {
-      return true;
-    }
+            image, new SnapshotHeader(image.view(), image.view().clockMillis()), List.of(), out);
+    return of(out.toByteArray());
   }
 
   /** Reads a file, and verifies it. */

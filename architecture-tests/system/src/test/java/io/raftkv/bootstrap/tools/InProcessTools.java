@@ -1,6 +1,7 @@
 package io.raftkv.bootstrap.tools;
 
 import io.raftkv.bootstrap.tools.context.ToolContext;
+import io.raftkv.bootstrap.tools.convert.EtcdCommands;
 import io.raftkv.terminal.Terminals;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -18,7 +19,8 @@ public final class InProcessTools {
             context,
             (_, _) -> {
               throw new UnsupportedOperationException("a drill needs its own process");
-            })
+            },
+            EtcdCommands::of)
         .run(arguments);
   }
 

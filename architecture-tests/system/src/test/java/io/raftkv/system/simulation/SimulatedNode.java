@@ -212,7 +212,7 @@ final class SimulatedNode {
     running = new Running(group, network, state);
   }
 
-  /** One node keeps its values in the heap, as after an upgrade. The others have small files. */
+  /** One node keeps its values in the heap. The others have small files. */
   private GroupValues newValueLog() {
     Executor threads = Thread.ofPlatform().daemon()::start;
     return name.equals("n1")

@@ -328,18 +328,18 @@ final class ConfigSourceTest {
   }
 
   @Test
-  void valuesOnDiskChangeOnlyTheDefaultsOfHistory() throws IOException {
-    Configuration inHeap = run(Map.of());
-    assertEquals(Duration.ZERO, inHeap.historyRetention(false));
-    assertEquals(100_000, inHeap.historyRevisions(false));
+  void aDiskQuotaChangesOnlyTheMemoryOfTheHistory() throws IOException {
+    Configuration inHeap = run(Map.of(), "--storage.disk-quota-bytes=0");
+    assertEquals(Duration.ofDays(1), inHeap.historyRetention());
+    assertEquals(Long.MAX_VALUE, inHeap.historyRevisions());
     assertEquals(64 << 20, inHeap.historyBytes());
 
     String quota = "--storage.disk-quota-bytes=1000000";
     Configuration printed =
         run(Map.of(), "--config", file("p.yaml", print("--print-config", quota)));
     for (Configuration onDisk : List.of(run(Map.of(), quota), printed)) {
-      assertEquals(Duration.ofDays(1), onDisk.historyRetention(true));
-      assertEquals(Long.MAX_VALUE, onDisk.historyRevisions(true));
+      assertEquals(Duration.ofDays(1), onDisk.historyRetention());
+      assertEquals(Long.MAX_VALUE, onDisk.historyRevisions());
       assertEquals(256 << 20, onDisk.historyBytes());
     }
 
@@ -350,8 +350,8 @@ final class ConfigSourceTest {
             "--storage.history-retention=0s",
             "--storage.history-revisions=100000",
             "--storage.history-bytes=7");
-    assertEquals(Duration.ZERO, set.historyRetention(true));
-    assertEquals(100_000, set.historyRevisions(true));
+    assertEquals(Duration.ZERO, set.historyRetention());
+    assertEquals(100_000, set.historyRevisions());
     assertEquals(7, set.historyBytes());
   }
 

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.storage.directory.DataDirectory;
-import io.raftkv.adapters.storage.offline.inspect.FolderRoom;
 import io.raftkv.bootstrap.config.HeapBudget;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -12,14 +11,12 @@ import org.junit.jupiter.api.Test;
 final class ValuesCheckTest {
   private static final long GIB = 1L << 30;
 
-  private static Finding check(boolean isNew, long room, String... flags) {
+  private static Finding check(long room, String... flags) {
     return new ValuesCheck(
             Checked.configuration(flags),
             DataDirectory.read(Path.of("none")),
             () -> new ServerJvm(GIB, 0))
-        .evaluate(
-            HeapBudget.of(GIB, 0, Checked.configuration(flags)),
-            new FolderRoom(isNew, false, room));
+        .evaluate(HeapBudget.of(GIB, 0, Checked.configuration(flags)), room);
   }
 
   @Test
@@ -29,18 +26,18 @@ final class ValuesCheckTest {
             "values",
             "on disk, with an automatic quota; the store may take 1024 MiB, and 496 MiB of that"
                 + " in the heap; a full store needs 4096 MiB of disk, and has 4096 MiB"),
-        check(true, 4 * GIB));
-    assertTrue(check(false, 4 * GIB).text().startsWith("in the heap as before"));
+        check(4 * GIB));
+    assertTrue(
+        check(4 * GIB, "--storage.disk-quota-bytes=0").text().startsWith("in the heap, as the"));
   }
 
   @Test
   void diskThatCannotHoldTheQuotaGetsAWarning() {
     String quota = "--storage.disk-quota-bytes=" + 10 * GIB;
-    assertEquals(Finding.Level.WARN, check(true, GIB).level());
-    assertEquals(Finding.Level.WARN, check(true, 31 * GIB, quota).level());
-    assertEquals(Finding.Level.OK, check(true, 32 * GIB, quota).level());
-    String advised = check(true, GIB).advice().replaceAll("\\D", "");
-    assertEquals(
-        Finding.Level.OK, check(true, GIB, "--storage.disk-quota-bytes=" + advised).level());
+    assertEquals(Finding.Level.WARN, check(GIB).level());
+    assertEquals(Finding.Level.WARN, check(31 * GIB, quota).level());
+    assertEquals(Finding.Level.OK, check(32 * GIB, quota).level());
+    String advised = check(GIB).advice().replaceAll("\\D", "");
+    assertEquals(Finding.Level.OK, check(GIB, "--storage.disk-quota-bytes=" + advised).level());
   }
 }

@@ -114,16 +114,13 @@ final class ConvertTest {
   }
 
   private static StateMachine start(Path data) throws IOException {
-    ValueStore withHistory =
-        new ValueStore() {
-          @Override
-          public boolean keepsHistory() {
-            return true;
-          }
-        };
+
     StateMachine machine =
         new StateMachine(
-            new Retention(100, 1 << 20), RequestLimits.STANDARD, withHistory, ChangeListener.NONE);
+            new Retention(100, 1 << 20),
+            RequestLimits.STANDARD,
+            ValueStore.HEAP,
+            ChangeListener.NONE);
     WriteAheadLog log =
         new WriteAheadLog(
             data,

@@ -235,7 +235,8 @@ final class ToolsTest {
                     out,
                     new PrintStream(err, true, StandardCharsets.UTF_8),
                     Ended.NO_TERMINAL),
-                (_, _) -> Ended.NO_SERVER)
+                (_, _) -> Ended.NO_SERVER,
+                _ -> List.of())
             .run("dump", "--data-dir", data.toString());
     assertEquals(1, code);
     return err.toString(StandardCharsets.UTF_8);

@@ -16,13 +16,13 @@ import org.junit.jupiter.api.io.TempDir;
 final class FolderRoomTest {
   @TempDir Path folder;
 
-  private FolderRoom with(String... files) throws IOException {
+  private DataDirectory with(String... files) throws IOException {
     Path data = Files.createTempDirectory(folder, "data");
     for (String file : files) {
       Files.createDirectories(data.resolve(file + "/..").normalize());
       Files.createFile(data.resolve(file));
     }
-    return FolderRoom.of(DataDirectory.read(data), data.resolve("raft"));
+    return DataDirectory.read(data);
   }
 
   @Test
@@ -37,19 +37,12 @@ final class FolderRoomTest {
   }
 
   @Test
-  void valueFilesCountWithoutTheMark() throws IOException {
-    assertFalse(with("member.properties").hadValuesOnDisk());
-    assertTrue(with("shards/3/snapshots/values-00000000000000000001.val").hadValuesOnDisk());
-  }
-
-  @Test
-  void missingFolderCanBeMarkedAndStillRestoredInto() throws IOException {
+  void aMissingFolderHasRoomAndTheMarkOfAnEarlierReleaseLeavesItEmpty() throws IOException {
     Path data = folder.resolve("a/b");
-    assertTrue(FolderRoom.of(DataDirectory.read(data), folder).roomBytes() > 0);
+    assertTrue(FolderRoom.bytes(DataDirectory.read(data), folder) > 0);
     assertFalse(Files.exists(data));
     NioFolder.mark(data.resolve("values-on-disk"));
-    NioFolder.mark(data.resolve("values-on-disk"));
-    assertTrue(FolderRoom.of(DataDirectory.read(data), folder).hadValuesOnDisk());
+
     assertNull(Restorer.rejectionReason(data));
   }
 }

@@ -3,7 +3,6 @@ package io.raftkv.client.cli.command.kv;
 import com.google.protobuf.ByteString;
 import io.raftkv.client.cli.context.CliContext;
 import io.raftkv.client.cli.context.CommandModel;
-import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.io.Counts;
 import io.raftkv.client.cli.io.Folders;
 import io.raftkv.client.cli.io.PlainJson;
@@ -97,10 +96,7 @@ public final class CopyCommand implements Runnable {
         PlainJson.of(PlainJson.fields("key_base64", inBase64(key), "to_base64", inBase64(to)));
     try (HttpTransport server = cli.connect()) {
       HttpReply reply = server.writing(cli.change(message)).call("POST", "/" + name, body);
-      if (reply.json().path("code").asText().equals("not_found")) {
-        throw new CliException(
-            CliException.REFUSED, "the server's version has no copy and rename; upgrade it");
-      }
+
       var _ = reply.orFail();
     }
     if (cli.json()) {

@@ -103,9 +103,7 @@ final class UnusualKeysTest {
 
   @Test
   void copyAndRenameAreOneRequest() throws IOException {
-    try (CannedServer server = CannedServer.responding(_ -> new Reply(204, ""));
-        CannedServer older =
-            CannedServer.responding(_ -> new Reply(404, "{\"code\":\"not_found\"}"))) {
+    try (CannedServer server = CannedServer.responding(_ -> new Reply(204, ""))) {
       assertEquals(new Ended(0, "Copied key 'a' to 'b'\n", ""), run(server, "copy a b"));
       assertEquals(
           new Ended(0, "Renamed key '_w' to 'Yg'\n", ""),
@@ -117,9 +115,6 @@ final class UnusualKeysTest {
               "POST /rename {\"key_base64\":\"/w==\",\"to_base64\":\"Yg==\"}",
               "PUT /keys/copy rename"),
           server.requests());
-      assertEquals(
-          new Ended(1, "", "Error: the server's version has no copy and rename; upgrade it\n"),
-          run(older, "copy a b"));
     }
   }
 }
