@@ -7,7 +7,6 @@ import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.changelog.ChangeCursor;
 import io.raftkv.domain.changelog.ChangeEvent;
-import io.raftkv.domain.changelog.GroupChanges;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
@@ -324,11 +323,6 @@ public final class StateMachine {
   public GroupChangeLog changeLog() {
     checkWhole();
     return new GroupChangeLog(keys, view, role.endOfChanges());
-  }
-
-  /** Works as {@link GroupChangeLog#after(long, ChangeCursor, long)}, between two entries. */
-  public @Nullable GroupChanges changesAfter(long group, ChangeCursor place, long bytesMax) {
-    return changeLog().after(group, place, bytesMax);
   }
 
   /** Returns a place of this group with its time and hash, if this replica has reached it. */

@@ -19,8 +19,6 @@ import java.util.concurrent.CompletableFuture;
  * outcomes and the same hash as the reference, whatever snapshot it began with.
  */
 final class ReplicaApplier {
-  /** The share of the snapshots without blocks that have history, as earlier versions wrote it. */
-  private static final double WITH_HISTORY = 0.3;
 
   private final SimulatedReplica replica;
   private final SimulatedGroup group;
@@ -132,7 +130,7 @@ final class ReplicaApplier {
   private SnapshotReply write(StateImage image) {
     try (image) {
       StoredSnapshot snapshot = StoredSnapshot.of(image);
-      if (simulator.random().chance(WITH_HISTORY) || !image.history().isEmpty()) {
+      if (!image.history().isEmpty()) {
         replica.requireFiles().add(StoredSnapshot.withHistory(image));
       } else {
         snapshot.verify(); // now, since most snapshots are never loaded

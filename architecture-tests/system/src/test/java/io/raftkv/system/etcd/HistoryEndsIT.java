@@ -6,9 +6,12 @@ import io.raftkv.system.harness.InProcessServer;
 import io.raftkv.system.harness.NodeClient;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests of the events that end the history of a real server early, and of its log. */
 final class HistoryEndsIT {
@@ -72,37 +75,51 @@ final class HistoryEndsIT {
       defragment(server);
       kept.run();
     }
-    try (InProcessServer server = start(keeps)) {
-      NodeClient client = new NodeClient(NodeClient.connections(), server.awaitReady());
-      assertEquals("v1", client.get(FIRST_VALUE).body());
-    }
+    assertFirstValueAfterAStart(keeps);
   }
 
-  @Test
-  void aCompactionEndsAHistoryInTheHeap() throws IOException {
-    try (InProcessServer server = start(HEAP)) {
+  @ParameterizedTest
+  @ValueSource(strings = {HEAP, "--storage.quota-bytes=10000000"})
+  void noSettingLetsACompactionOrAStartEndTheHistory(String setting) throws IOException {
+    try (InProcessServer server = start(setting)) {
       NodeClient client = withThreeRevisions(server);
-      Runnable ended = InProcessServer.expectLog("revision 2 has ended early: it was compacted");
       compact(server);
-      ended.run();
-      assertEquals("compacted", client.get(FIRST_VALUE).code());
+      snapshotOften(client);
     }
+    assertFirstValueAfterAStart(setting);
   }
 
   @Test
-  void aStartEndsAHistoryInTheHeap() throws IOException {
-    try (InProcessServer server = start(HEAP)) {
+  void theHistoryMovesBetweenFilesAndTheHeap() throws IOException {
+    String large = "x".repeat(20_000);
+    try (InProcessServer server = start()) {
       NodeClient client = withThreeRevisions(server);
-      for (int i = 0; i < 5; i++) {
-        var _ = client.put("other", "v");
-        assertEquals(200, client.post("/admin/snapshot", "").status());
+      for (int i = 0; i < 2_000; i++) { // fills blocks, some with values that lie beside them
+        var _ = client.put("k", i % 100 == 0 ? large + i : "w" + i);
+      }
+      snapshotOften(client);
+    }
+    for (String setting : List.of(HEAP, HEAP, "--storage.disk-quota-bytes=auto")) {
+      try (InProcessServer server = start(setting)) {
+        NodeClient client = new NodeClient(NodeClient.connections(), server.awaitReady());
+        snapshotOften(client); // a node without value files now removes them
+        assertEquals("v1", client.get(FIRST_VALUE).body(), setting);
+        assertEquals(large + 100, client.get("/keys/k?revision=104").body(), setting);
       }
     }
-    Runnable ended = InProcessServer.expectLog("has ended early: this node has loaded a snapshot");
-    try (InProcessServer server = start(HEAP)) {
+  }
+
+  private static void snapshotOften(NodeClient client) throws IOException {
+    for (int i = 0; i < 5; i++) {
+      var _ = client.put("other", "v");
+      assertEquals(200, client.post("/admin/snapshot", "").status());
+    }
+  }
+
+  private void assertFirstValueAfterAStart(String setting) throws IOException {
+    try (InProcessServer server = start(setting)) {
       NodeClient client = new NodeClient(NodeClient.connections(), server.awaitReady());
-      ended.run();
-      assertEquals("compacted", client.get(FIRST_VALUE).code());
+      assertEquals("v1", client.get(FIRST_VALUE).body());
     }
   }
 }
