@@ -12,7 +12,9 @@ import io.raftkv.adapters.http.socket.HttpListener;
 import io.raftkv.adapters.http.socket.ParseErrorHandler;
 import io.raftkv.application.admission.AdmissionControl;
 import io.raftkv.application.admission.ClusterTokens;
+import io.raftkv.application.admission.LocalOnly;
 import io.raftkv.application.admission.MetricsAuth;
+import io.raftkv.application.admission.SecurityGate;
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.Origin;
 import io.raftkv.application.api.auth.AccessControl;
@@ -24,6 +26,7 @@ import io.raftkv.application.api.watch.Watches;
 import io.raftkv.application.budget.ByteBudget;
 import io.raftkv.application.budget.ResponseBudget;
 import io.raftkv.application.budget.ResponseLimits;
+import io.raftkv.application.fairness.Fairness;
 import io.raftkv.application.port.auth.RateLimiter;
 import io.raftkv.application.syntax.RequestIds;
 import io.raftkv.domain.access.Action;
@@ -72,11 +75,17 @@ public final class HttpProbe implements AutoCloseable {
     Dispatcher dispatcher =
         new Dispatcher(
             new Routes().add(route),
-            new AdmissionControl(new UnusedAccess(), RateLimiter.NONE, RealTime.SCHEDULER),
+            new AdmissionControl(
+                new UnusedAccess(),
+                RateLimiter.NONE,
+                RealTime.SCHEDULER,
+                SecurityGate.OPEN,
+                LocalOnly.OFF,
+                Fairness.withDefaults(RealTime.SCHEDULER)),
             new ResponseBudget(
                 new ResponseLimits(1 << 20, 1 << 19, 1 << 20, 1 << 20, 500_000),
                 RealTime.SCHEDULER),
-            new ByteBudget(4096, RealTime.SCHEDULER),
+            new ByteBudget(4096, 3 * 4096, RealTime.SCHEDULER),
             options,
             ids,
             call -> {},

@@ -247,7 +247,9 @@ final class ProtocolTest extends HttpTestCase {
             "cluster",
             "candidate",
             null,
-            new NodeStatus.NotReady("no_leader", "no leader elected"));
+            null,
+            new NodeStatus.NotReady("no_leader", "no leader elected"),
+            null);
     assertError(503, "no_leader", get("/ready"));
     assertEquals("no leader elected", json(get("/ready")).path("error").asText());
     assertEquals(200, get("/health").status());

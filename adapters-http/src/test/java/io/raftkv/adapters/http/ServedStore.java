@@ -7,7 +7,9 @@ import io.raftkv.adapters.http.routes.AllRoutes;
 import io.raftkv.application.admission.AdmissionControl;
 import io.raftkv.application.admission.ClusterLoad;
 import io.raftkv.application.admission.ClusterTokens;
+import io.raftkv.application.admission.LocalOnly;
 import io.raftkv.application.admission.MetricsAuth;
+import io.raftkv.application.admission.SecurityGate;
 import io.raftkv.application.admission.ServerTls;
 import io.raftkv.application.admission.SlowRequests;
 import io.raftkv.application.admission.UseCases;
@@ -15,6 +17,7 @@ import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.admin.Alarm;
 import io.raftkv.application.api.admin.BackupEncryption;
 import io.raftkv.application.api.admin.DebugArchives;
+import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.api.admin.NodeStatus;
 import io.raftkv.application.api.admin.NodeStatusProvider;
@@ -24,6 +27,7 @@ import io.raftkv.application.budget.ByteBudget;
 import io.raftkv.application.budget.ResponseBudget;
 import io.raftkv.application.budget.ResponseLimits;
 import io.raftkv.application.clock.StoreTime;
+import io.raftkv.application.fairness.Fairness;
 import io.raftkv.application.log.LogSnapshots;
 import io.raftkv.application.port.auth.RateLimiter;
 import io.raftkv.application.port.log.ReadBarrier;
@@ -103,7 +107,7 @@ public final class ServedStore implements AutoCloseable {
   public volatile boolean hasCaughtUp = true;
   public volatile CompletableFuture<Boolean> readable = CompletableFuture.completedFuture(true);
   public volatile NodeStatus status =
-      new NodeStatus("standalone", "standalone", "127.0.0.1:8080", null);
+      new NodeStatus("standalone", "standalone", "127.0.0.1:8080", null, null, null);
 
   /** The settings of the endpoint. */
   public static final class Setup {
@@ -118,7 +122,10 @@ public final class ServedStore implements AutoCloseable {
     public boolean locked;
     public MetricsAuth metricsAuth = MetricsAuth.ALWAYS;
     public @Nullable ServerTls tls =
-        OVER_TLS ? new ServerTls(() -> Certificates.SERVER, false, false) : null;
+        OVER_TLS
+            ? new ServerTls(
+                () -> Certificates.SERVER, false, false, List.of("TLSv1.3", "TLSv1.2"), List.of())
+            : null;
 
     public Setup with(Consumer<Setup> change) {
       change.accept(this);
@@ -185,7 +192,13 @@ public final class ServedStore implements AutoCloseable {
     expiry = new TtlSweeper(live.machine(), live.groupCommit(), clock, () -> true);
     options = optionsOf(setup);
     AdmissionControl admission =
-        new AdmissionControl(useCases.access(), setup.limiter, RealTime.SCHEDULER);
+        new AdmissionControl(
+            useCases.access(),
+            setup.limiter,
+            RealTime.SCHEDULER,
+            SecurityGate.OPEN,
+            LocalOnly.OFF,
+            Fairness.withDefaults(RealTime.SCHEDULER));
     served =
         new UseCases(
             admission,
@@ -209,7 +222,8 @@ public final class ServedStore implements AutoCloseable {
                 List::of,
                 ShardTransport.NONE),
             responses,
-            new ByteBudget(8L * setup.requestBytesMax, RealTime.SCHEDULER),
+            new ByteBudget(
+                8L * setup.requestBytesMax, 3 * 8L * setup.requestBytesMax, RealTime.SCHEDULER),
             NoStandby.ROLE,
             NoStandby.FEED);
     endpoint =
@@ -242,7 +256,7 @@ public final class ServedStore implements AutoCloseable {
   /** Adds a shard to the shard map, against which callers are authorized. */
   public void addShard(String prefix) {
     KeyRange range = KeyRange.prefix(Key.of(prefix).toByteArray());
-    ShardCommand step = new ShardCommand.Add(range, Map.of("n1", "host:7000"));
+    ShardCommand step = new ShardCommand.Add(range, Map.of("n1", "host:7000"), false);
     var _ = live.groupCommit().submit(new Command.ShardOp(step)).join();
   }
 
@@ -270,7 +284,12 @@ public final class ServedStore implements AutoCloseable {
               41,
               "8f6d",
               List.of(new Alarm("store_full", "delete keys", 1_700_000_001_000L)),
-              List.of("12ab"))
+              List.of("12ab"),
+              LeaderPreference.NEUTRAL,
+              1 << 30,
+              "",
+              -1,
+              null)
           .withLimitAndCommit(1 << 20, "0123abcd");
 
   private final class Node implements NodeStatusProvider {

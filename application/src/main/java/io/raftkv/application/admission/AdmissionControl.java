@@ -42,17 +42,6 @@ public final class AdmissionControl {
   private final LocalOnly localOnly;
   private final Fairness fairness;
 
-  /** Creates the admission control of an open node without peers. */
-  public AdmissionControl(AccessControl access, RateLimiter limiter, Scheduler scheduler) {
-    this(
-        access,
-        limiter,
-        scheduler,
-        SecurityGate.OPEN,
-        LocalOnly.OFF,
-        Fairness.withDefaults(scheduler));
-  }
-
   public AdmissionControl(
       AccessControl access,
       RateLimiter limiter,

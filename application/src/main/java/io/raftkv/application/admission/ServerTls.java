@@ -26,9 +26,4 @@ public record ServerTls(
       throw new IllegalArgumentException("a plain connection has no client certificate");
     }
   }
-
-  /** Creates the settings of a port with TLS 1.2 and 1.3. */
-  public ServerTls(Supplier<SSLContext> context, boolean clientCertificates, boolean allowsPlain) {
-    this(context, clientCertificates, allowsPlain, List.of("TLSv1.3", "TLSv1.2"), List.of());
-  }
 }

@@ -198,7 +198,9 @@ public final class StatusFilter {
         List.of(),
         all.leaderPreference(),
         0,
-        all.commit());
+        all.commit(),
+        -1,
+        null);
   }
 
   private Alarm alarm(Alarm alarm) {

@@ -28,11 +28,6 @@ public final class ByteBudget {
   private final MemoryPool reserve; // nobody waits for it
   private final ProxyBuffers proxyBuffers;
 
-  /** Creates a budget whose proxy buffers are three times as large. */
-  public ByteBudget(long bytesMax, Scheduler scheduler) {
-    this(bytesMax, 3 * bytesMax, scheduler);
-  }
-
   public ByteBudget(long bytesMax, long proxyBytesMax, Scheduler scheduler) {
     this.bytesMax = bytesMax;
     proxyBuffers = new ProxyBuffers(proxyBytesMax, scheduler::nanoTime);

@@ -53,7 +53,10 @@ final class AdmissionControlTest {
             steps.add("count " + client);
             return waitNanos;
           },
-          RealTime.SCHEDULER);
+          RealTime.SCHEDULER,
+          SecurityGate.OPEN,
+          LocalOnly.OFF,
+          Fairness.withDefaults(RealTime.SCHEDULER));
 
   private static AuthReply known(long authRevision) {
     Principal ann =
@@ -62,7 +65,8 @@ final class AdmissionControlTest {
             "ann",
             Scope.ALL,
             Rights.of(Role.READ, Scope.ALL),
-            false);
+            false,
+            null);
     return new AuthReply.Admitted(new Caller.Known(ann, authRevision, Long.MAX_VALUE, ORIGIN));
   }
 
@@ -217,7 +221,14 @@ final class AdmissionControlTest {
     assertEquals(
         "wrong_token", refusal(admissionControl.refuse(why, ORIGIN, ACTION, "POST /join")));
     assertSteps("count ip:10.0.0.7", "judge POST /join");
-    AdmissionControl unlimited = new AdmissionControl(access, RateLimiter.NONE, RealTime.SCHEDULER);
+    AdmissionControl unlimited =
+        new AdmissionControl(
+            access,
+            RateLimiter.NONE,
+            RealTime.SCHEDULER,
+            SecurityGate.OPEN,
+            LocalOnly.OFF,
+            Fairness.withDefaults(RealTime.SCHEDULER));
     assertNull(unlimited.count(ORIGIN));
     assertSteps();
   }

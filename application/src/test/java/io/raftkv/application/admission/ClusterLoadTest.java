@@ -45,7 +45,9 @@ final class ClusterLoadTest {
     List<Cluster.Member> members =
         Stream.of("n1", "n2", "idle", "down")
             .map(
-                id -> new Cluster.Member(id, id, true, "follower", null, null, 0, 0, 0, null, null))
+                id ->
+                    new Cluster.Member(
+                        id, id, true, "follower", null, null, 0, 0, 0, null, null, Map.of()))
             .toList();
     ShardTransport peers =
         (address, _, _) ->

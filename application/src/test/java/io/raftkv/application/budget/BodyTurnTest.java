@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 final class BodyTurnTest {
   private final ManualTime time = new ManualTime();
-  private final ByteBudget budget = new ByteBudget(400_000, time);
+  private final ByteBudget budget = new ByteBudget(400_000, 3 * 400_000, time);
   private final List<String> events = new ArrayList<>();
 
   private BodyTurn ask(String client, long bytes) {

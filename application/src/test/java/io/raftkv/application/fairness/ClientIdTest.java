@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 final class ClientIdTest {
   private static Object userOf(Scope scope, int key) {
     Actor actor = new Actor(new UUID(1, 1), new Credential.Key(new UUID(2, key)));
-    Principal principal = new Principal(actor, "ann", scope, Rights.of(Role.WRITE, scope), false);
+    Principal principal =
+        new Principal(actor, "ann", scope, Rights.of(Role.WRITE, scope), false, null);
     return ClientId.of(new Caller.Known(principal, 1, Long.MAX_VALUE, Origin.of("a", true, "r")))
         .user();
   }

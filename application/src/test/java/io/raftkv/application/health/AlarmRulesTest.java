@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.application.api.admin.Alarm;
 import io.raftkv.application.api.admin.AlarmCode;
 import io.raftkv.application.api.admin.Cluster.Member;
+import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.api.admin.NodeStatus;
 import io.raftkv.application.api.admin.Standby;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -39,7 +41,22 @@ final class AlarmRulesTest {
 
   private static Member member(String id, boolean responds, String... secretFingerprints) {
     NodeCondition condition =
-        new NodeCondition(1, 0, 0, 0, 0, 0, 0, "", List.of(), List.of(secretFingerprints));
+        new NodeCondition(
+            1,
+            0,
+            0,
+            0,
+            0,
+            0,
+            0,
+            "",
+            List.of(),
+            List.of(secretFingerprints),
+            LeaderPreference.NEUTRAL,
+            0,
+            "",
+            -1,
+            null);
     return new Member(
         id,
         id + ":7000",
@@ -51,7 +68,8 @@ final class AlarmRulesTest {
         0,
         0,
         null,
-        responds ? condition : null);
+        responds ? condition : null,
+        Map.of());
   }
 
   private String codes() {
@@ -127,7 +145,8 @@ final class AlarmRulesTest {
 
   @Test
   void aNodeThatTheLeaderDoesNotReachBlamesItsOwnNetwork() {
-    Member leader = new Member("n2", "n2:7000", true, "leader", null, null, 0, 0, 0, null);
+    Member leader =
+        new Member("n2", "n2:7000", true, "leader", null, null, 0, 0, 0, null, null, Map.of());
     List<Member> members = List.of(member("n1", true), leader);
     evaluateFor(false, members, Duration.ofMinutes(1));
     assertEquals(
@@ -191,7 +210,19 @@ final class AlarmRulesTest {
   @Test
   void memberOfAnotherClusterIsNotSaidToBeDown() {
     Member foreign =
-        new Member("n3", "n3:7000", true, Member.UNREACHABLE, null, null, 0, 0, 0, "other_cluster");
+        new Member(
+            "n3",
+            "n3:7000",
+            true,
+            Member.UNREACHABLE,
+            null,
+            null,
+            0,
+            0,
+            0,
+            "other_cluster",
+            null,
+            Map.of());
     List<Member> members = List.of(member("n1", true), member("n2", true), foreign);
     evaluateFor(true, members, AlarmRules.SILENT.plusSeconds(1));
     assertEquals("member_silent", codes());
@@ -200,7 +231,18 @@ final class AlarmRulesTest {
 
   private static Member outdated(String id) {
     return new Member(
-        id, id + ":7000", true, Member.UNREACHABLE, null, null, 0, 0, 0, Member.OUTDATED);
+        id,
+        id + ":7000",
+        true,
+        Member.UNREACHABLE,
+        null,
+        null,
+        0,
+        0,
+        0,
+        Member.OUTDATED,
+        null,
+        Map.of());
   }
 
   @Test
@@ -297,7 +339,9 @@ final class AlarmRulesTest {
 
   @Test
   void noElectionIsPromisedThatNeedsAHungDisk() {
-    Member hung = new Member("n2", "n2:7000", true, "leader", null, null, 0, 0, 0, "disk_stalled");
+    Member hung =
+        new Member(
+            "n2", "n2:7000", true, "leader", null, null, 0, 0, 0, "disk_stalled", null, Map.of());
 
     assertEquals(
         "an election needs the vote of n2, where the disk hangs, or of n3, which cannot be reached",

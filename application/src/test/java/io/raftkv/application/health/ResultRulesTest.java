@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.application.api.admin.Alarm;
 import io.raftkv.application.api.admin.Backups;
 import io.raftkv.application.api.admin.Cluster.Member;
+import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.api.admin.NodeStatus;
 import java.io.IOException;
@@ -41,8 +42,25 @@ final class ResultRulesTest {
 
   private static Member member(String id, String state, @Nullable Map<String, String> settings) {
     NodeCondition condition =
-        new NodeCondition(1, 0, 0, 0, 0, 0, 0, "", List.of(), List.of()).withSettings(settings);
-    return new Member(id, id + ":7000", true, state, null, null, 0, 0, 0, null, condition);
+        new NodeCondition(
+                1,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                "",
+                List.of(),
+                List.of(),
+                LeaderPreference.NEUTRAL,
+                0,
+                "",
+                -1,
+                null)
+            .withSettings(settings);
+    return new Member(
+        id, id + ":7000", true, state, null, null, 0, 0, 0, null, condition, Map.of());
   }
 
   private static List<SettingDifference> byValue(Map<String, Map<String, String>> nodes) {

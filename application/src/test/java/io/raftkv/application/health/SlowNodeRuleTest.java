@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.api.admin.Cluster.Member;
+import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.health.SlowNodeRule.Delays;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,8 +38,24 @@ final class SlowNodeRuleTest {
 
   private static Member member(String id, long delay, boolean isVoter) {
     NodeCondition condition =
-        new NodeCondition(1, 0, 0, 0, 0, 0, 0, "", List.of(), List.of()).withDelay(delay);
-    return new Member(id, id, isVoter, "follower", null, null, 0, 0, 0, null, condition);
+        new NodeCondition(
+                1,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                "",
+                List.of(),
+                List.of(),
+                LeaderPreference.NEUTRAL,
+                0,
+                "",
+                -1,
+                null)
+            .withDelay(delay);
+    return new Member(id, id, isVoter, "follower", null, null, 0, 0, 0, null, condition, Map.of());
   }
 
   private @Nullable String check(@Nullable Delays own, List<Member> members) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.kv.Leases;
 import io.raftkv.application.lease.LeaseRenewalBatcher.Reply;
 import io.raftkv.application.port.log.LeaseRenewer;
 import io.raftkv.application.port.log.LeaseRenewer.Request;
@@ -79,7 +80,9 @@ final class LeaseRenewalBatcherTest {
     respondToAll(40);
     assertEquals(30, requests.getLast().renewed().size());
     renewMany(10); // clients that renew now and then
-    responses.remove().complete(new Response.Remaining(Collections.nCopies(30, 1_000L)));
+    responses
+        .remove()
+        .complete(new Response.Remaining(Collections.nCopies(30, 1_000L), Leases.UNKNOWN_REVISION));
     for (int i = 0; i < LeaseRenewalBatcher.CHECKS; i++) {
       later.remove().run();
     }
@@ -94,7 +97,9 @@ final class LeaseRenewalBatcherTest {
     var _ = batcher.renew(0, 9);
     renewMany(40);
     respond(LeaseFixture.remain(1_000));
-    responses.remove().complete(new Response.Remaining(Collections.nCopies(40, 1_000L)));
+    responses
+        .remove()
+        .complete(new Response.Remaining(Collections.nCopies(40, 1_000L), Leases.UNKNOWN_REVISION));
     later.remove().run();
 
     renewMany(39);
@@ -110,7 +115,7 @@ final class LeaseRenewalBatcherTest {
   }
 
   private void respondToAll(int leases) {
-    respond(new Response.Remaining(Collections.nCopies(leases, 1_000L)));
+    respond(new Response.Remaining(Collections.nCopies(leases, 1_000L), Leases.UNKNOWN_REVISION));
   }
 
   @Test

@@ -396,7 +396,8 @@ final class GroupCommitTest {
     Command put = new Command.Put(Key.of("a"), Value.EMPTY, 0, Precondition.NONE);
     ChangeLabel label = new ChangeLabel(null, "why");
     Command sent =
-        new Command.Labeled(label, null, new Command.Idempotent(new RequestId("c", 1, 7), put));
+        new Command.Labeled(
+            label, null, new Command.Idempotent(new RequestId("c", 1, 7), put, null));
     CompletableFuture<WriteReply> reply = commit(log, defaults).submit(sent);
     log.complete(new AppendReply.Refused(Refusal.UPGRADING));
     log.release();
@@ -404,7 +405,8 @@ final class GroupCommitTest {
     assertEquals(new WriteReply.Applied(new Outcome.Written(1, 1)), reply.join());
     assertEquals(
         List.of(
-            new Command.Labeled(label, null, new Command.Idempotent(new RequestId("c", 1), put))),
+            new Command.Labeled(
+                label, null, new Command.Idempotent(new RequestId("c", 1), put, null))),
         log.appended.getLast().commands());
   }
 }

@@ -19,6 +19,7 @@ import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.StateMachine;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -64,7 +65,9 @@ final class StandaloneClusterTest {
     cluster.servesClientsAt("here:8080", "");
     assertNull(cluster.leadership().leaderGrpcAddress());
     assertEquals(
-        List.of(new Member("n1", "", true, "standalone", "here:8080", "1.2.3", 1, 1, 0, null)),
+        List.of(
+            new Member(
+                "n1", "", true, "standalone", "here:8080", "1.2.3", 1, 1, 0, null, null, Map.of())),
         cluster.members().join());
   }
 

@@ -265,7 +265,8 @@ final class ReplicatedStoreTest {
                 new LeaseRenewer.Response.Remaining(
                     request.queried().stream()
                         .map(id -> id < 3 ? LeaseRenewer.GONE : 1_000)
-                        .toList()));
+                        .toList(),
+                    Leases.UNKNOWN_REVISION));
     ReplicatedStore leased =
         HeapStores.of(
             groupCommit,

@@ -150,7 +150,7 @@ final class TtlSweeperTest {
     Command put = new Command.Put(Key.of("a"), Value.EMPTY, 0, Precondition.NONE);
     var _ =
         log.append(
-            new CommandBatch(0, List.of(new Command.Idempotent(new RequestId("c", 1), put))));
+            new CommandBatch(0, List.of(new Command.Idempotent(new RequestId("c", 1), put, null))));
     log.release();
     assertTrue(sweeper.sweep().isDone());
 

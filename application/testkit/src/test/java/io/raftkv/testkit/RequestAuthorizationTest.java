@@ -89,7 +89,7 @@ final class RequestAuthorizationTest {
                   null),
               "write_keys other/k DENIED role"),
           Map.entry(
-              new KvRequest.DeleteRange(new RangeDeletion(KeyRange.ALL), null),
+              new KvRequest.DeleteRange(new RangeDeletion(List.of(KeyRange.ALL), 0, 0), null),
               "write_keys  DENIED role"),
           Map.entry(new KvRequest.Compact(1), "compact  DENIED role"),
           Map.entry(new KvRequest.CompactAll(1), "compact  DENIED role"),

@@ -4,8 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.raftkv.application.admission.AdmissionControl;
 import io.raftkv.application.admission.ClusterTokens;
+import io.raftkv.application.admission.LocalOnly;
+import io.raftkv.application.admission.SecurityGate;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
 import io.raftkv.application.api.admin.Cluster.JoinRequest;
+import io.raftkv.application.fairness.Fairness;
 import io.raftkv.application.port.auth.RateLimiter;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.testkit.ScriptedCluster;
@@ -48,7 +51,12 @@ final class PeerJoinsTest {
       ScriptedCluster cluster = new ScriptedCluster();
       AdmissionControl admission =
           new AdmissionControl(
-              store.access(hasAuth).access(), RateLimiter.NONE, RealTime.SCHEDULER);
+              store.access(hasAuth).access(),
+              RateLimiter.NONE,
+              RealTime.SCHEDULER,
+              SecurityGate.OPEN,
+              LocalOnly.OFF,
+              Fairness.withDefaults(RealTime.SCHEDULER));
 
       ClusterTokens tokens =
           new ClusterTokens(ours.isEmpty() ? List.of() : List.of(ours.split(" ", -1)));

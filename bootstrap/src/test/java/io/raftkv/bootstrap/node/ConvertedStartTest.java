@@ -77,7 +77,7 @@ final class ConvertedStartTest {
     Files.createFile(snapshots.resolve("snapshot-00000000000000000007.rkv"));
     Map<String, String> members = Map.of("a", "127.0.0.1:23201", "b", "127.0.0.1:23202");
     new Conversion(data).complete("", members, "1f,2e", EtcdPeers.NONE);
-    StartMode configured = new StartMode.CreateAlone();
+    StartMode configured = new StartMode.CreateAlone(false);
     assertEquals(new StartMode.CreateTogether(members, false, "1f,2e"), mode(node("a")));
     assertEquals(
         mode(node("a")),

@@ -59,7 +59,19 @@ final class SecurityGuardTest {
         Stream.of("n1", "n2", "n3")
             .map(
                 name ->
-                    new Cluster.Member(name, name + ".test:1", true, "", null, null, 0, 0, 0, null))
+                    new Cluster.Member(
+                        name,
+                        name + ".test:1",
+                        true,
+                        "",
+                        null,
+                        null,
+                        0,
+                        0,
+                        0,
+                        null,
+                        null,
+                        Map.of()))
             .toList();
     return (Cluster)
         Proxy.newProxyInstance(

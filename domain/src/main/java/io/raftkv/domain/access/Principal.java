@@ -21,11 +21,6 @@ public record Principal(
     boolean loopbackOnly,
     @Nullable String apiKey) {
 
-  /** Creates a caller whose API key, if it has one, has no known name. */
-  public Principal(Actor actor, String name, Scope scope, Rights rights, boolean loopbackOnly) {
-    this(actor, name, scope, rights, loopbackOnly, null);
-  }
-
   public UUID userId() {
     return actor.userId();
   }

@@ -357,10 +357,6 @@ public sealed interface Command {
    *     Its {@code partOf} has the fingerprint of {@code id}
    */
   record Idempotent(RequestId id, Command command, @Nullable Fence fence) implements Wrapper {
-    /** Creates the command without a fence. */
-    public Idempotent(RequestId id, Command command) {
-      this(id, command, null);
-    }
 
     /** Rejects commands that clients never retry. */
     public Idempotent {

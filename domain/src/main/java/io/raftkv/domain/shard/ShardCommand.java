@@ -36,11 +36,6 @@ public sealed interface ShardCommand {
     public Add {
       replicas = Map.copyOf(replicas);
     }
-
-    /** Creates the step for an operator. */
-    public Add(KeyRange range, Map<String, String> replicas) {
-      this(range, replicas, false);
-    }
   }
 
   /** Begins another epoch of the transfer of a shard's keys, or continues in another stage. */

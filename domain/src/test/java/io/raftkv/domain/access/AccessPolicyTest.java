@@ -51,7 +51,7 @@ final class AccessPolicyTest {
   void eachActionHasItsLeastRole(Action action, Role least) {
     for (Role role : Role.values()) {
       Principal caller =
-          new Principal(byToken(other), "x", Scope.ALL, Rights.of(role, Scope.ALL), false);
+          new Principal(byToken(other), "x", Scope.ALL, Rights.of(role, Scope.ALL), false, null);
       assertEquals(
           role.level() >= least.level() ? Decision.ALLOWED : new Decision.Denied(Denial.ROLE),
           AccessPolicy.decide(caller.rights(), action));
@@ -145,7 +145,7 @@ final class AccessPolicyTest {
   @EnumSource(Role.class)
   void onlyAdminsChangeOtherUsers(Role role) {
     Principal caller =
-        new Principal(byToken(other), "x", Scope.ALL, Rights.of(role, Scope.ALL), false);
+        new Principal(byToken(other), "x", Scope.ALL, Rights.of(role, Scope.ALL), false, null);
     for (AccessChange change :
         List.of(
             new AccessChange.AddUser(user(20, "new", Role.READ)),

@@ -89,7 +89,7 @@ final class CommandBatchTest {
         new Command.Batch(List.of(forAMinute, delete)),
         new Command.Txn(List.of(), List.of(forAMinute), List.of(delete, forAMinute)),
         new Command.Authenticated(
-            authContext, new Command.Idempotent(new RequestId("c", 1), forAMinute)),
+            authContext, new Command.Idempotent(new RequestId("c", 1), forAMinute, null)),
         new Command.ChangeAccess(new AccessChange.CreateFirstAdmin(user, key)),
         new Command.ChangeAccess(new AccessChange.CreateFirstAdmin(user, null)),
         new Command.ChangeAccess(new AccessChange.ResetAdmin(user)),

@@ -48,7 +48,8 @@ final class ClientTableTest {
   private static Command.Idempotent put(String client, long sequence) {
     return new Command.Idempotent(
         new RequestId(client, sequence),
-        new Command.Put(A, Value.of(client + sequence), 0, Precondition.NONE));
+        new Command.Put(A, Value.of(client + sequence), 0, Precondition.NONE),
+        null);
   }
 
   @Test
@@ -100,7 +101,7 @@ final class ClientTableTest {
     }
     apply(1, put("c", 1));
     Command.Idempotent batch =
-        new Command.Idempotent(new RequestId("c", 2), new Command.Batch(changes));
+        new Command.Idempotent(new RequestId("c", 2), new Command.Batch(changes), null);
     Outcome outcome = apply(1, batch);
     assertEquals(new Outcome.RequestForgotten(1), apply(1, put("c", 1)));
     assertEquals(outcome, apply(1, batch));
@@ -116,7 +117,7 @@ final class ClientTableTest {
             new Command.Batch(List.of(new Command.Delete(A, Precondition.NONE))))) {
       assertEquals(
           new Outcome.RequestIdReused(),
-          apply(1, new Command.Idempotent(new RequestId("c", 1), other)));
+          apply(1, new Command.Idempotent(new RequestId("c", 1), other, null)));
     }
     assertEquals(1, machine.view().revision());
   }
@@ -187,11 +188,12 @@ final class ClientTableTest {
     assertEquals(0, machine.requestBytes());
     List<Outcome> first = new ArrayList<>();
     for (int i = 0; i < commands.size(); i++) {
-      first.add(apply(1, new Command.Idempotent(new RequestId("c", 1_000 + i), commands.get(i))));
+      first.add(
+          apply(1, new Command.Idempotent(new RequestId("c", 1_000 + i), commands.get(i), null)));
     }
     long revision = machine.view().revision();
     for (int i = 0; i < commands.size(); i++) {
-      Command retry = new Command.Idempotent(new RequestId("c", 1_000 + i), commands.get(i));
+      Command retry = new Command.Idempotent(new RequestId("c", 1_000 + i), commands.get(i), null);
       assertEquals(first.get(i), apply(1, retry));
     }
     assertEquals(revision, machine.view().revision());
@@ -251,15 +253,17 @@ final class ClientTableTest {
     RequestId id = new RequestId("c", 1);
     assertThrows(
         IllegalArgumentException.class,
-        () -> new Command.Idempotent(id, new Command.Expire(List.of())));
-    assertThrows(IllegalArgumentException.class, () -> new Command.Idempotent(id, put("c", 2)));
+        () -> new Command.Idempotent(id, new Command.Expire(List.of()), null));
+    assertThrows(
+        IllegalArgumentException.class, () -> new Command.Idempotent(id, put("c", 2), null));
     assertInstanceOf(Command.Put.class, put("c", 1).command());
   }
 
   private static Command put(long sequence, long fingerprint, long deadline) {
     return new Command.Idempotent(
         new RequestId("c", sequence, fingerprint),
-        new Command.Put(A, Value.EMPTY, deadline, Precondition.NONE));
+        new Command.Put(A, Value.EMPTY, deadline, Precondition.NONE),
+        null);
   }
 
   @Test

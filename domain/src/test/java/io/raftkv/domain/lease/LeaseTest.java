@@ -177,7 +177,7 @@ final class LeaseTest {
   /** A refused request did nothing. So its retry is applied if the lease exists by then. */
   @Test
   void aRetryAfterAnUnknownLeaseIsApplied() {
-    Command once = new Command.Idempotent(new RequestId("me", 1), put("a", 7));
+    Command once = new Command.Idempotent(new RequestId("me", 1), put("a", 7), null);
     assertEquals(NOT_FOUND, apply(once));
     apply(new Command.GrantLease(7, 5_000));
     assertEquals(new Outcome.Written(1, 1), apply(once));

@@ -66,7 +66,7 @@ final class MemoryEstimateTest {
     assertEquals(0, apply(delete("a")));
     assertEquals(empty + 5, apply(put("a", 5)));
     RequestId id = new RequestId("c", 1);
-    assertEquals(empty + 7, apply(new Command.Idempotent(id, put("c", 7))));
+    assertEquals(empty + 7, apply(new Command.Idempotent(id, put("c", 7), null)));
   }
 
   @Test

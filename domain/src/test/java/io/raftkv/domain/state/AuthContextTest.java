@@ -126,13 +126,14 @@ final class AuthContextTest {
   @Test
   void separatesTheRequestIdsOfUsers() {
     RequestId id = new RequestId("client", 1);
-    Outcome first = apply(now(BY_WRITER, new Command.Idempotent(id, put("app/a"))));
-    assertEquals(first, apply(now(BY_WRITER, new Command.Idempotent(id, put("app/a")))));
-    Outcome others = apply(now(Access.byToken(OTHER), new Command.Idempotent(id, put("app/a"))));
+    Outcome first = apply(now(BY_WRITER, new Command.Idempotent(id, put("app/a"), null)));
+    assertEquals(first, apply(now(BY_WRITER, new Command.Idempotent(id, put("app/a"), null))));
+    Outcome others =
+        apply(now(Access.byToken(OTHER), new Command.Idempotent(id, put("app/a"), null)));
     assertNotEquals(first, others);
     assertEquals(
-        others, apply(now(Access.byToken(OTHER), new Command.Idempotent(id, put("app/a")))));
-    Outcome withoutUser = apply(new Command.Idempotent(id, put("app/a")));
+        others, apply(now(Access.byToken(OTHER), new Command.Idempotent(id, put("app/a"), null))));
+    Outcome withoutUser = apply(new Command.Idempotent(id, put("app/a"), null));
     assertNotEquals(others, withoutUser);
   }
 
@@ -143,10 +144,11 @@ final class AuthContextTest {
     apply(new Command.ChangeAccess(new AccessChange.SetDisabled(WRITER.id(), true, 9)));
     assertEquals(
         new Outcome.Denied(Denial.USER_DISABLED),
-        apply(by(BY_WRITER, before, new Command.Idempotent(id, put("app/a")))));
+        apply(by(BY_WRITER, before, new Command.Idempotent(id, put("app/a"), null))));
     apply(new Command.ChangeAccess(new AccessChange.SetDisabled(WRITER.id(), false, 9)));
     assertInstanceOf(
-        Outcome.Written.class, apply(now(BY_WRITER, new Command.Idempotent(id, put("app/a")))));
+        Outcome.Written.class,
+        apply(now(BY_WRITER, new Command.Idempotent(id, put("app/a"), null))));
   }
 
   @Test
@@ -175,7 +177,7 @@ final class AuthContextTest {
     for (Command command :
         List.of(
             put("a"),
-            new Command.Idempotent(new RequestId("client", 1), put("a")),
+            new Command.Idempotent(new RequestId("client", 1), put("a"), null),
             new Command.GrantLease(7, 1_000),
             new Command.Compact(1),
             new Command.ChangeAccess(new AccessChange.DisableAuth()))) {

@@ -219,9 +219,9 @@ final class ChangeJournalTest {
         List.of(
             put("a", 0),
             new Command.GrantLease(1, 1),
-            new Command.Idempotent(new RequestId("c", 1), put("a", 0)),
+            new Command.Idempotent(new RequestId("c", 1), put("a", 0), null),
             new Command.ChangeAccess(new AccessChange.DisableAuth()),
-            new Command.ShardOp(new ShardCommand.Add(KeyRange.ALL, Map.of())))) {
+            new Command.ShardOp(new ShardCommand.Add(KeyRange.ALL, Map.of(), false)))) {
       assertEquals(new Outcome.NotPrimary(), standby.apply(command));
     }
     assertNull(standby.machine.recall("c", 1, 0));

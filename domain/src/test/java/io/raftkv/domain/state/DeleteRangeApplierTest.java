@@ -81,16 +81,19 @@ final class DeleteRangeApplierTest {
     RequestId id = new RequestId("c", 1);
     assertEquals(
         new Outcome.RangeDeleted(7, 2, Key.of("a/3")),
-        apply(new Command.Idempotent(id, delete(2, false, FOLDER))));
+        apply(new Command.Idempotent(id, delete(2, false, FOLDER), null)));
     Command last = new Command.DeleteRange(List.of(FOLDER), 2, Long.MAX_VALUE, false, 2);
-    assertEquals(new Outcome.RangeDeleted(8, 3, null), apply(new Command.Idempotent(id, last)));
+    assertEquals(
+        new Outcome.RangeDeleted(8, 3, null), apply(new Command.Idempotent(id, last, null)));
     put("a/new");
     assertEquals(
         new Outcome.RangeDeleted(8, 3, null),
-        apply(new Command.Idempotent(id, delete(2, false, FOLDER))));
+        apply(new Command.Idempotent(id, delete(2, false, FOLDER), null)));
     assertEquals(
         new Outcome.RequestIdReused(),
-        apply(new Command.Idempotent(id, new Command.Delete(Key.of("b/1"), Precondition.NONE))));
+        apply(
+            new Command.Idempotent(
+                id, new Command.Delete(Key.of("b/1"), Precondition.NONE), null)));
     assertEquals(4, machine.view().keys());
   }
 }

@@ -74,7 +74,7 @@ final class LeasedRangesTest {
   void transactionDoesNothingIfALeaseIsMissing() {
     Command command =
         ordered(List.of(), new Write.Delete(KeyRange.of(B)), new Write.Put(put(A, 8)));
-    Command once = new Command.Idempotent(new RequestId("c", 1), command);
+    Command once = new Command.Idempotent(new RequestId("c", 1), command, null);
     assertEquals(new Outcome.LeaseNotFound(), apply(once));
     assertEquals(2, machine.view().revision());
     var _ = apply(new Command.GrantLease(8, 1_000));

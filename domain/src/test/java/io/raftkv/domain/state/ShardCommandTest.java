@@ -143,12 +143,13 @@ final class ShardCommandTest {
   /** A client may retry a write that was applied before the keys moved. */
   @Test
   void theSourceStillKnowsWhatItApplied() {
-    Command.Idempotent once = new Command.Idempotent(new RequestId("c", 1), put("m", "1", 0));
+    Command.Idempotent once = new Command.Idempotent(new RequestId("c", 1), put("m", "1", 0), null);
     Outcome written = from.apply(once);
     from.apply(new ShardCommand.Release(1, OUT, MOVED));
     assertEquals(written, from.apply(once));
     assertEquals(written, from.machine.recall("c", 1, 0));
-    Command.Idempotent later = new Command.Idempotent(new RequestId("c", 2), put("m", "2", 0));
+    Command.Idempotent later =
+        new Command.Idempotent(new RequestId("c", 2), put("m", "2", 0), null);
     assertEquals(new Outcome.WrongShard(), from.apply(later));
     assertEquals(new Outcome.WrongShard(), from.apply(later), "it is not remembered");
     assertNull(from.machine.recall("c", 2, 0));
@@ -192,7 +193,7 @@ final class ShardCommandTest {
   /** The group of a shard begins without keys, but the first group has them all. */
   @Test
   void aStepDoesNotTakeAllKeysFromTheFirstGroup() {
-    from.apply(new ShardCommand.Add(MOVED, Map.of()));
+    from.apply(new ShardCommand.Add(MOVED, Map.of(), false));
     assertEquals(REFUSED, from.apply(new ShardCommand.Discard(1, MOVED, 10)));
     assertInstanceOf(Outcome.Written.class, from.apply(put("a", "1", 0)));
     assertInstanceOf(Outcome.Written.class, from.apply(put("m", "1", 0)));
@@ -243,9 +244,9 @@ final class ShardCommandTest {
   void theShardMapKeepsShardsApart() {
     assertEquals(
         new Outcome.ShardCommandApplied(1, false),
-        from.apply(new ShardCommand.Add(MOVED, Map.of("n1", "h:1"))));
+        from.apply(new ShardCommand.Add(MOVED, Map.of("n1", "h:1"), false)));
     KeyRange within = KeyRange.prefix("m/".getBytes(StandardCharsets.UTF_8));
-    assertEquals(REFUSED, from.apply(new ShardCommand.Add(within, Map.of())));
+    assertEquals(REFUSED, from.apply(new ShardCommand.Add(within, Map.of(), false)));
 
     assertEquals(
         new Outcome.ShardCommandApplied(1, false),
@@ -261,7 +262,7 @@ final class ShardCommandTest {
     from.apply(new ShardCommand.SetStage(1, Shard.Stage.ENDED, false));
     assertEquals(
         new Outcome.ShardCommandApplied(2, false),
-        from.apply(new ShardCommand.Add(within, Map.of())));
+        from.apply(new ShardCommand.Add(within, Map.of(), false)));
     from.apply(new ShardCommand.Remove(1));
     assertEquals(2, from.machine.ownership().shards().getFirst().id());
     from.checkImage();

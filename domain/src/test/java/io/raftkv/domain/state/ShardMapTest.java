@@ -35,7 +35,7 @@ final class ShardMapTest {
   }
 
   private static ShardCommand add(String from, String to) {
-    return new ShardCommand.Add(range(from, to), Map.of("n1", "h:1"));
+    return new ShardCommand.Add(range(from, to), Map.of("n1", "h:1"), false);
   }
 
   private long done(ShardCommand step) {

@@ -147,7 +147,8 @@ final class TxnTest {
         new Command.Idempotent(
             new RequestId("c", 1),
             new Command.Txn(
-                List.of(version(A, Relation.EQUAL, 0)), List.of(put(A, "1")), List.of(delete(A))));
+                List.of(version(A, Relation.EQUAL, 0)), List.of(put(A, "1")), List.of(delete(A))),
+            null);
     Outcome first = apply(once);
     assertEquals(first, apply(once));
     assertEquals(1, machine.view().revision());
@@ -155,7 +156,7 @@ final class TxnTest {
         new Outcome.RequestIdReused(),
         apply(
             new Command.Idempotent(
-                new RequestId("c", 1), new Command.Txn(List.of(), List.of(), List.of()))));
+                new RequestId("c", 1), new Command.Txn(List.of(), List.of(), List.of()), null)));
   }
 
   @Test

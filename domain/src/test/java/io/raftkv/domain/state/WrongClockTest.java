@@ -73,7 +73,8 @@ final class WrongClockTest {
   private static Command put(String client) {
     return new Command.Idempotent(
         new RequestId(client, 1),
-        new Command.Put(Key.of("k"), Value.of(client), 0, Precondition.NONE));
+        new Command.Put(Key.of("k"), Value.of(client), 0, Precondition.NONE),
+        null);
   }
 
   private Command by(Actor actor, AccessChange change) {

@@ -206,7 +206,9 @@ final class FailoverTest {
     Path key = folder.resolve("client.key");
     authority.issue(CertificateSpec.client("ann")).write(certificate, key);
     var context = authority.context(authority.issue(CertificateSpec.server()));
-    GrpcEndpoint endpoint = server.open(0, new ServerTls(() -> context, true, false));
+    GrpcEndpoint endpoint =
+        server.open(
+            0, new ServerTls(() -> context, true, false, List.of("TLSv1.3", "TLSv1.2"), List.of()));
     opened.add(endpoint);
     RaftKvClientBuilder builder =
         RaftKvClient.builder()

@@ -5,6 +5,8 @@ import io.raftkv.adapters.grpc.LocalEndpoint;
 import io.raftkv.adapters.grpc.server.GrpcOptions;
 import io.raftkv.application.admission.AdmissionControl;
 import io.raftkv.application.admission.ClusterLoad;
+import io.raftkv.application.admission.LocalOnly;
+import io.raftkv.application.admission.SecurityGate;
 import io.raftkv.application.admission.ServerTls;
 import io.raftkv.application.admission.SlowRequests;
 import io.raftkv.application.admission.UseCases;
@@ -18,6 +20,7 @@ import io.raftkv.application.api.admin.StoredValues;
 import io.raftkv.application.budget.ByteBudget;
 import io.raftkv.application.budget.ResponseBudget;
 import io.raftkv.application.budget.ResponseLimits;
+import io.raftkv.application.fairness.Fairness;
 import io.raftkv.application.log.LogSnapshots;
 import io.raftkv.application.port.auth.RateLimiter;
 import io.raftkv.application.port.log.ReadBarrier;
@@ -95,7 +98,13 @@ final class RealServer implements AutoCloseable {
   private UseCases useCases() {
     AccessUseCases access = live.access(locked);
     return new UseCases(
-        new AdmissionControl(access.access(), RateLimiter.NONE, RealTime.SCHEDULER),
+        new AdmissionControl(
+            access.access(),
+            RateLimiter.NONE,
+            RealTime.SCHEDULER,
+            SecurityGate.OPEN,
+            LocalOnly.OFF,
+            Fairness.withDefaults(RealTime.SCHEDULER)),
         access.sessions(),
         access.accounts(),
         access.roles(),
@@ -113,7 +122,7 @@ final class RealServer implements AutoCloseable {
         new ResponseBudget(
             new ResponseLimits(64 << 20, 32 << 20, 64 << 20, 64 << 20, 500_000),
             RealTime.SCHEDULER),
-        new ByteBudget(64 << 20, RealTime.SCHEDULER),
+        new ByteBudget(64 << 20, 3 * 64 << 20, RealTime.SCHEDULER),
         NoStandby.ROLE,
         NoStandby.FEED);
   }
@@ -134,7 +143,7 @@ final class RealServer implements AutoCloseable {
   private final class Node implements NodeStatusProvider {
     @Override
     public NodeStatus status() {
-      return new NodeStatus("standalone", "standalone", "127.0.0.1:8080", null);
+      return new NodeStatus("standalone", "standalone", "127.0.0.1:8080", null, null, null);
     }
 
     @Override

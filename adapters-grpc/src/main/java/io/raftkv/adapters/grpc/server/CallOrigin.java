@@ -53,21 +53,6 @@ public record CallOrigin(
   private static final Metadata.Key<byte[]> MESSAGE =
       Metadata.Key.of("raftkv-message-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
-  /** Creates the origin of a call that no server has received. */
-  public CallOrigin(
-      @Nullable InetAddress client,
-      @Nullable String called,
-      boolean forwarded,
-      RequestTrace trace) {
-    this(
-        client,
-        called,
-        new Arrival(!forwarded, false, null),
-        trace,
-        ClientRequest.untracked(0),
-        null);
-  }
-
   /**
    * Returns this origin with the label in the headers.
    *

@@ -285,7 +285,12 @@ final class AuthInterceptorTest {
     assertEquals(ServingStatus.SERVING, health("raftkv.v1.KV"));
     served.status =
         new NodeStatus(
-            "cluster", "follower", null, new NodeStatus.NotReady("no_leader", "no leader"));
+            "cluster",
+            "follower",
+            null,
+            null,
+            new NodeStatus.NotReady("no_leader", "no leader"),
+            null);
     served.endpoint.tick();
     assertEquals(ServingStatus.NOT_SERVING, health(""));
     assertEquals(ServingStatus.NOT_SERVING, health("kvstore.KVStore"));

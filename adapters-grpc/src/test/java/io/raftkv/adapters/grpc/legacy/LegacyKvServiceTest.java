@@ -106,7 +106,7 @@ final class LegacyKvServiceTest {
 
   @Test
   void readFromAFollowerIsMarked() {
-    served.status = new NodeStatus("cluster", "follower", "127.0.0.1:9999", null);
+    served.status = new NodeStatus("cluster", "follower", "127.0.0.1:9999", null, null, null);
     assertFalse(get("a").getFromLeader());
   }
 

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 final class ConnectionTurnsTest {
   private static final long MESSAGE_BYTES = 1 << 20;
 
-  private final ByteBudget budget = new ByteBudget(8 * MESSAGE_BYTES, RealTime.SCHEDULER);
+  private final ByteBudget budget =
+      new ByteBudget(8 * MESSAGE_BYTES, 3 * 8 * MESSAGE_BYTES, RealTime.SCHEDULER);
   private final AtomicLong unasked = new AtomicLong();
   private final AtomicLong clock = new AtomicLong();
   private final List<String> events = new ArrayList<>();

@@ -94,7 +94,10 @@ final class GrpcTlsTest {
   @Test
   void clientMustTrustTheServer() throws IOException {
     SSLContext own = server(CA);
-    ServedCalls calls = serve(false, new ServerTls(() -> own, false, false));
+    ServedCalls calls =
+        serve(
+            false,
+            new ServerTls(() -> own, false, false, List.of("TLSv1.3", "TLSv1.2"), List.of()));
     assertEquals("OK", put(channel(calls, CA, null), "k"));
     assertEquals("UNAVAILABLE", put(channel(calls, OTHER, null), "k"));
     assertEquals("UNAVAILABLE", put(calls.channel, "k"), "without TLS");
@@ -103,7 +106,9 @@ final class GrpcTlsTest {
   @Test
   void aPortThatAllowsPlainServesBothAndCountsPlain() throws IOException {
     SSLContext own = server(CA);
-    ServedCalls calls = serve(false, new ServerTls(() -> own, false, true));
+    ServedCalls calls =
+        serve(
+            false, new ServerTls(() -> own, false, true, List.of("TLSv1.3", "TLSv1.2"), List.of()));
     assertEquals("OK", put(channel(calls, CA, null), "k"));
     assertEquals("UNAVAILABLE", put(channel(calls, OTHER, null), "k"));
     assertEquals(0, calls.endpoint.connections().plainAccepted());
@@ -114,7 +119,9 @@ final class GrpcTlsTest {
   @Test
   void clientWithoutATrustedCertificateIsRefused() throws IOException {
     SSLContext own = server(CA);
-    ServedCalls calls = serve(false, new ServerTls(() -> own, true, false));
+    ServedCalls calls =
+        serve(
+            false, new ServerTls(() -> own, true, false, List.of("TLSv1.3", "TLSv1.2"), List.of()));
     assertEquals("UNAVAILABLE", put(channel(calls, CA, null), "k"));
     TestIdentity strange = OTHER.issue(CertificateSpec.client("ann"));
     assertEquals("UNAVAILABLE", put(channel(calls, CA, strange), "k"));
@@ -125,7 +132,9 @@ final class GrpcTlsTest {
   @Test
   void certificateIdentifiesTheUserOfItsName() throws IOException {
     SSLContext own = server(CA);
-    ServedCalls calls = serve(true, new ServerTls(() -> own, true, false));
+    ServedCalls calls =
+        serve(
+            true, new ServerTls(() -> own, true, false, List.of("TLSv1.3", "TLSv1.2"), List.of()));
     Channel ann = channel(calls, CA, CA.issue(CertificateSpec.client("ann")));
     assertEquals("UNAUTHENTICATED", put(ann, "a/k"), "before there is such a user");
     Channel admin =
@@ -157,7 +166,10 @@ final class GrpcTlsTest {
   @Test
   void renewedCertificateIsUsedForNewConnections() throws IOException {
     AtomicReference<SSLContext> current = new AtomicReference<>(server(CA));
-    ServedCalls calls = serve(false, new ServerTls(current::get, false, false));
+    ServedCalls calls =
+        serve(
+            false,
+            new ServerTls(current::get, false, false, List.of("TLSv1.3", "TLSv1.2"), List.of()));
     Channel before = channel(calls, CA, null);
     assertEquals("OK", put(before, "k"));
     current.set(server(OTHER));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.raftkv.adapters.grpc.fixture.ServedCalls;
 import io.raftkv.application.api.admin.Alarm;
 import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.protocol.v1.ClusterGrpc;
 import io.raftkv.protocol.v1.Condition;
@@ -14,6 +15,7 @@ import io.raftkv.protocol.v1.Member;
 import io.raftkv.protocol.v1.StatusRequest;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the status of nodes has their condition and alarms. */
@@ -29,7 +31,12 @@ final class ClusterConditionTest {
               41,
               "8f6d",
               List.of(new Alarm("store_full", "delete keys", 9)),
-              List.of("12ab"))
+              List.of("12ab"),
+              LeaderPreference.NEUTRAL,
+              1 << 20,
+              "",
+              -1,
+              null)
           .withLimitAndCommit(1 << 19, "0123abcd");
 
   @Test
@@ -40,8 +47,10 @@ final class ClusterConditionTest {
       server.condition = CONDITION;
       server.cluster.members =
           List.of(
-              new Cluster.Member("n1", "", true, "leader", null, "1", 9, 9, 0, null, CONDITION),
-              new Cluster.Member("n2", "", true, "unreachable", null, null, 9, 9, 0, null));
+              new Cluster.Member(
+                  "n1", "", true, "leader", null, "1", 9, 9, 0, null, CONDITION, Map.of()),
+              new Cluster.Member(
+                  "n2", "", true, "unreachable", null, null, 9, 9, 0, null, null, Map.of()));
       Condition own = client.status(StatusRequest.getDefaultInstance()).getCondition();
       assertEquals(61, own.getUptimeSeconds());
       assertEquals(1 << 20, own.getQuotaBytes());

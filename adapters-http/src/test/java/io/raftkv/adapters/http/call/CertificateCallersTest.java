@@ -12,6 +12,7 @@ import io.raftkv.testkit.tls.TestCa;
 import io.raftkv.testkit.tls.TestIdentity;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,7 +30,14 @@ final class CertificateCallersTest {
   void start() throws IOException {
     server =
         ServedStore.locked(
-            setup -> setup.tls = new ServerTls(() -> AUTHORITY.context(SERVER), true, false));
+            setup ->
+                setup.tls =
+                    new ServerTls(
+                        () -> AUTHORITY.context(SERVER),
+                        true,
+                        false,
+                        List.of("TLSv1.3", "TLSv1.2"),
+                        List.of()));
   }
 
   @AfterEach

@@ -84,20 +84,39 @@ final class ClientCertificateTest {
     assertEquals(
         List.of("admin", "admin"),
         names(
-            new ServerTls(() -> authority.context(server), true, false),
+            new ServerTls(
+                () -> authority.context(server),
+                true,
+                false,
+                List.of("TLSv1.3", "TLSv1.2"),
+                List.of()),
             seen,
             authority,
             authority.issue(CertificateSpec.client("admin"))));
     assertEquals(
         List.of("null", "null"),
         names(
-            new ServerTls(() -> authority.context(server), true, false),
+            new ServerTls(
+                () -> authority.context(server),
+                true,
+                false,
+                List.of("TLSv1.3", "TLSv1.2"),
+                List.of()),
             seen,
             authority,
             authority.issue(CertificateSpec.client("x").named("CN=a,CN=b"))));
     assertEquals(
         List.of("null", "null"),
-        names(new ServerTls(() -> authority.context(server), false, false), seen, authority, null));
+        names(
+            new ServerTls(
+                () -> authority.context(server),
+                false,
+                false,
+                List.of("TLSv1.3", "TLSv1.2"),
+                List.of()),
+            seen,
+            authority,
+            null));
     assertEquals(List.of("null", "null"), names(null, seen, null, null));
   }
 

@@ -18,7 +18,7 @@ final class BodyBufferTest {
   private static final int KIB = 1024;
   private static final int MIB = 1024 * KIB;
 
-  private final ByteBudget budget = new ByteBudget(8L * MIB, RealTime.SCHEDULER);
+  private final ByteBudget budget = new ByteBudget(8L * MIB, 3 * 8L * MIB, RealTime.SCHEDULER);
 
   /** Writes the bytes into the buffer, in pieces of random sizes. */
   private static void arrive(BodyBuffer buffer, byte[] bytes, Random random) {

@@ -187,7 +187,18 @@ final class OpenApiTest extends LockedTestCase {
     server.cluster.members =
         List.of(
             new Cluster.Member(
-                "n1", "", true, "leader", null, "1", 42, 41, 1, null, ServedStore.CONDITION));
+                "n1",
+                "",
+                true,
+                "leader",
+                null,
+                "1",
+                42,
+                41,
+                1,
+                null,
+                ServedStore.CONDITION,
+                Map.of()));
     for (String path :
         new String[] {
           "/",

@@ -46,8 +46,12 @@ final class TlsConnectionsTest {
 
   @BeforeEach
   void start() throws IOException {
-    open = new ServedStore(new ServerTls(present::get, false, false));
-    mutual = new ServedStore(new ServerTls(present::get, true, false));
+    open =
+        new ServedStore(
+            new ServerTls(present::get, false, false, List.of("TLSv1.3", "TLSv1.2"), List.of()));
+    mutual =
+        new ServedStore(
+            new ServerTls(present::get, true, false, List.of("TLSv1.3", "TLSv1.2"), List.of()));
   }
 
   @AfterEach
@@ -172,7 +176,10 @@ final class TlsConnectionsTest {
 
   @Test
   void aPortThatAllowsPlainServesBothAndCountsPlain() throws IOException {
-    try (ServedStore both = new ServedStore(new ServerTls(present::get, false, true));
+    try (ServedStore both =
+            new ServedStore(
+                new ServerTls(
+                    present::get, false, true, List.of("TLSv1.3", "TLSv1.2"), List.of()));
         RawHttp secured = new RawHttp(both.endpoint.address(), AUTHORITY.context(null));
         RawHttp plain = new RawHttp(both.endpoint.address(), null)) {
       for (RawHttp http : List.of(secured, plain, secured, plain)) {
@@ -187,7 +194,10 @@ final class TlsConnectionsTest {
 
   @Test
   void aPlainRequestMayPauseAfterItsFirstByte() throws IOException {
-    try (ServedStore both = new ServedStore(new ServerTls(present::get, false, true));
+    try (ServedStore both =
+            new ServedStore(
+                new ServerTls(
+                    present::get, false, true, List.of("TLSv1.3", "TLSv1.2"), List.of()));
         Socket plain = new Socket()) {
       plain.connect(both.endpoint.address());
       plain.setSoTimeout(10_000);

@@ -33,10 +33,6 @@ public record Member(
     public Peer {
       advertised = Map.copyOf(advertised);
     }
-
-    public Peer(Incarnation incarnation, int format) {
-      this(incarnation, format, Map.of());
-    }
   }
 
   public Member {

@@ -38,12 +38,7 @@ public sealed interface StartMode {
    * @param listensFirst whether a node without data first waits for reports of other nodes. It then
    *     refuses to start if it is a member of their cluster, and has only lost its disk
    */
-  record CreateAlone(boolean listensFirst) implements StartMode {
-    /** Creates the mode in which the node creates its cluster at once. */
-    public CreateAlone() {
-      this(false);
-    }
-  }
+  record CreateAlone(boolean listensFirst) implements StartMode {}
 
   /** The node waits until an existing cluster admits it as a member. */
   record Join() implements StartMode {}

@@ -12,8 +12,6 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.X509ExtendedKeyManager;
-import javax.net.ssl.X509ExtendedTrustManager;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
@@ -38,12 +36,6 @@ public final class PeerSecurity implements ConnectionSecurity {
   private final @Nullable InetAddress source;
   private final SSLContext context;
   private final AtomicLong lastWarned = new AtomicLong(System.nanoTime() - WARN_EVERY_NANOS);
-
-  /** Creates the settings from the node's own certificate and the check of others' certificates. */
-  public PeerSecurity(
-      X509ExtendedKeyManager keys, X509ExtendedTrustManager trust, boolean allowsPlain) {
-    this(new PeerTls(keys, trust, false, allowsPlain, null));
-  }
 
   public PeerSecurity(PeerTls tls) {
     source = tls.source();

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.raft.log.LogPosition;
 import io.raftkv.adapters.raft.message.PeerStatuses;
+import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.api.admin.NodeCondition;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +24,23 @@ final class PeerStatusTableTest {
     table.add(
         PeerStatuses.with(
             PeerStatuses.of("b", UUID.randomUUID(), "follower", LogPosition.NONE, List.of()),
-            new NodeCondition(0, 0, 0, 0, 0, 0, 0, "", List.of(), List.of()).withDelay(millis)));
+            new NodeCondition(
+                    0,
+                    0,
+                    0,
+                    0,
+                    0,
+                    0,
+                    0,
+                    "",
+                    List.of(),
+                    List.of(),
+                    LeaderPreference.NEUTRAL,
+                    0,
+                    "",
+                    -1,
+                    null)
+                .withDelay(millis)));
   }
 
   @Test

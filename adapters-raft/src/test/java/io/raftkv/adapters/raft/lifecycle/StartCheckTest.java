@@ -53,7 +53,7 @@ final class StartCheckTest {
         folder.resolve("raft"),
         file,
         InvertingCipher.NONE,
-        new StartMode.CreateAlone(),
+        new StartMode.CreateAlone(false),
         time,
         time.plus(time),
         time,
@@ -120,7 +120,7 @@ final class StartCheckTest {
             LogBytes.segment().configuration(1, 100).configuration(1, 101).bytes(),
             sound.length + 3);
     Path open = Files.write(log.resolve("log_inprogress_100"), torn);
-    member = member.withPeer("n2", new Member.Peer(any, 1));
+    member = member.withPeer("n2", new Member.Peer(any, 1, Map.of()));
 
     var plan =
         (StartCheck.Decision.Resume)

@@ -42,7 +42,7 @@ final class StartCombinationsTest {
   private static final Map<String, String> PAIR = Map.of("n1", "n1:1", "n2", "n2:1");
   private static final List<StartMode> MODES =
       List.of(
-          new StartMode.CreateAlone(),
+          new StartMode.CreateAlone(false),
           new StartMode.CreateTogether(PAIR),
           new StartMode.Join(),
           new StartMode.ExistingDataOnly());
@@ -103,7 +103,7 @@ final class StartCombinationsTest {
         Member.create(
             "n1", new UUID(1, 2), choice.flag() ? new Incarnation(new UUID(3, 4), 3) : INITIAL);
     member = choice.flag() ? member : member.withLogCreated();
-    member = choice.flag() ? member.withPeer("n2", new Member.Peer(INITIAL, 1)) : member;
+    member = choice.flag() ? member.withPeer("n2", new Member.Peer(INITIAL, 1, Map.of())) : member;
     return new StoredLog(
         LOG,
         member,
@@ -241,7 +241,8 @@ final class StartCombinationsTest {
   void aNodeWithoutAnIdentityStartsOnlyAsItsSettingsSay() {
     MODES.forEach(mode -> assertInstanceOf(Decision.Refused.class, decideNew(mode, null, LOG)));
     assertInstanceOf(Decision.AwaitAdmission.class, decideNew(new StartMode.Join(), null));
-    assertEquals(ALONE, ((Decision.Create) decideNew(new StartMode.CreateAlone(), null)).members());
+    assertEquals(
+        ALONE, ((Decision.Create) decideNew(new StartMode.CreateAlone(false), null)).members());
     for (StartMode mode :
         List.of(
             new StartMode.Join(),

@@ -4,6 +4,7 @@ import io.raftkv.adapters.raft.member.Incarnation;
 import io.raftkv.adapters.raft.member.Member;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.UUID;
 
 /** Reads the log of a member n1. */
@@ -16,7 +17,7 @@ final class StoredLogs {
   static StoredLog read(Path log, String... peers) throws IOException {
     Member member = PENDING.withLogCreated();
     for (String peer : peers) {
-      member = member.withPeer(peer, new Member.Peer(member.incarnation(), 1));
+      member = member.withPeer(peer, new Member.Peer(member.incarnation(), 1, Map.of()));
     }
     return StoredLog.read(log, member, true, -1);
   }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.raftkv.domain.OldestRelease;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,8 @@ final class LocalIdentityTest {
     LocalIdentity first = new LocalIdentity("n1", "n1:1", RELEASE, folder.resolve("first"), null);
     Incarnation any = Incarnation.initial(UUID.randomUUID());
     first.store(
-        Member.create("n1", UUID.randomUUID(), any).withPeer("n2", new Member.Peer(any, format)));
+        Member.create("n1", UUID.randomUUID(), any)
+            .withPeer("n2", new Member.Peer(any, format, Map.of())));
     return first;
   }
 

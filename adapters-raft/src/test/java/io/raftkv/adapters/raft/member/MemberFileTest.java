@@ -28,7 +28,8 @@ final class MemberFileTest {
                   new Incarnation(new UUID(5, 6), 12),
                   3,
                   Map.of("urls", "https://a:1,unix:///b", "name", " é=&%\\\nremoved=true")))
-          .withPeer("node-3.example", new Member.Peer(Incarnation.initial(new UUID(7, 8)), 1));
+          .withPeer(
+              "node-3.example", new Member.Peer(Incarnation.initial(new UUID(7, 8)), 1, Map.of()));
 
   @TempDir Path folder;
 

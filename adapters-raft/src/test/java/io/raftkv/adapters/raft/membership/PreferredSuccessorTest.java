@@ -64,7 +64,21 @@ final class PreferredSuccessorTest {
   void aSlowLeaderSoonHandsOverToAnyVoterThatIsNotSlow() {
     own =
         new NodeCondition(
-                0, 0, 0, 0, 0, 0, 0, "", List.of(new Alarm("node_slow", "", 0)), List.of())
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                "",
+                List.of(new Alarm("node_slow", "", 0)),
+                List.of(),
+                LeaderPreference.NEUTRAL,
+                0,
+                "",
+                -1,
+                null)
             .with(LeaderPreference.AVOID);
     PeerStatus avoiding = report("n2", COMMIT, LeaderPreference.AVOID, "");
     assertEquals(2, checksUntilHandover(avoiding));

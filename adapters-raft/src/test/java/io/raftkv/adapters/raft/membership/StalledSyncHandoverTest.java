@@ -14,6 +14,7 @@ import io.raftkv.adapters.raft.message.PeerStatus;
 import io.raftkv.adapters.raft.message.PeerStatuses;
 import io.raftkv.adapters.raft.replica.Members;
 import io.raftkv.adapters.raft.replica.Replica;
+import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.api.admin.NodeCondition;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -61,7 +62,23 @@ final class StalledSyncHandoverTest {
     PeerStatus report =
         PeerStatuses.with(
             PeerStatuses.of("b", UUID.randomUUID(), "follower", LogPosition.NONE, List.of()),
-            new NodeCondition(0, 0, 0, 0, 0, 0, 0, "", List.of(), List.of()).withDelay(delay));
+            new NodeCondition(
+                    0,
+                    0,
+                    0,
+                    0,
+                    0,
+                    0,
+                    0,
+                    "",
+                    List.of(),
+                    List.of(),
+                    LeaderPreference.NEUTRAL,
+                    0,
+                    "",
+                    -1,
+                    null)
+                .withDelay(delay));
     when(reports.recent(any())).thenReturn(report);
     when(replica.followersAhead()).thenReturn(List.of(ahead.split(" ")));
     when(current.diskUseNanos()).thenReturn(Duration.ofMillis(write).toNanos());

@@ -47,7 +47,22 @@ final class TransferTargetTest {
         List.of(),
         0,
         1,
-        new NodeCondition(1, uptime.toMillis(), 0, 0, 0, 0, 0, "", List.of(), List.of()),
+        new NodeCondition(
+            1,
+            uptime.toMillis(),
+            0,
+            0,
+            0,
+            0,
+            0,
+            "",
+            List.of(),
+            List.of(),
+            LeaderPreference.NEUTRAL,
+            0,
+            "",
+            -1,
+            null),
         List.of(),
         StoreClock.Report.NONE);
   }

@@ -97,7 +97,12 @@ final class PeerMessageTest {
               98,
               "abcd",
               List.of(new Alarm("store_full", "the store is full", 9)),
-              List.of("12ab", "34cd")));
+              List.of("12ab", "34cd"),
+              LeaderPreference.NEUTRAL,
+              3,
+              "",
+              -1,
+              null));
 
   static final List<PeerMessage> ALL =
       List.of(

@@ -52,8 +52,9 @@ final class PeerSecurityTest {
   private static final TestCa OTHER = TestCa.named("other");
   private static final TestIdentity NODE = AUTHORITY.issue(CertificateSpec.node("n1"));
   private static final PeerSecurity SECURITY =
-      new PeerSecurity(NODE.keys(), AUTHORITY.trust(), false);
-  private static final PeerSecurity BOTH = new PeerSecurity(NODE.keys(), AUTHORITY.trust(), true);
+      new PeerSecurity(new PeerTls(NODE.keys(), AUTHORITY.trust(), false, false, null));
+  private static final PeerSecurity BOTH =
+      new PeerSecurity(new PeerTls(NODE.keys(), AUTHORITY.trust(), false, true, null));
   private static final PeerMessage QUESTION = new PeerMessage.TermRequest(new UUID(1, 2));
 
   private final PeerPair nodes = new PeerPair();
@@ -103,15 +104,21 @@ final class PeerSecurityTest {
     assertEquals(QUESTION, ask("127.0.0.1", SECURITY));
     TestIdentity other = AUTHORITY.issue(CertificateSpec.node("n2").withKey("RSA"));
     assertEquals(
-        QUESTION, ask("localhost", new PeerSecurity(other.keys(), AUTHORITY.trust(), false)));
+        QUESTION,
+        ask(
+            "localhost",
+            new PeerSecurity(new PeerTls(other.keys(), AUTHORITY.trust(), false, false, null))));
   }
 
   @Test
   void missingOrForeignCertificateIsRefused() {
     refused("127.0.0.1", null);
     TestIdentity untrusted = OTHER.issue(CertificateSpec.node("n1"));
-    refused("127.0.0.1", new PeerSecurity(untrusted.keys(), AUTHORITY.trust(), false));
-    refused("127.0.0.1", new PeerSecurity(NODE.keys(), OTHER.trust(), false));
+    refused(
+        "127.0.0.1",
+        new PeerSecurity(new PeerTls(untrusted.keys(), AUTHORITY.trust(), false, false, null)));
+    refused(
+        "127.0.0.1", new PeerSecurity(new PeerTls(NODE.keys(), OTHER.trust(), false, false, null)));
     SSLContext nameless = AUTHORITY.context(null);
     assertThrows(IOException.class, () -> connect(nameless, "TLSv1.3"));
   }
@@ -119,7 +126,7 @@ final class PeerSecurityTest {
   @Test
   void certificateMustNameTheCalledHost() throws IOException {
     TestIdentity elsewhere = AUTHORITY.issue(CertificateSpec.node("n2").forHosts("n2.example"));
-    serve(new PeerSecurity(elsewhere.keys(), AUTHORITY.trust(), false));
+    serve(new PeerSecurity(new PeerTls(elsewhere.keys(), AUTHORITY.trust(), false, false, null)));
     refused("127.0.0.1", SECURITY);
     refused("localhost", SECURITY);
   }
@@ -154,7 +161,10 @@ final class PeerSecurityTest {
     serve(BOTH);
     TestIdentity untrusted = OTHER.issue(CertificateSpec.node("n2"));
     assertEquals(
-        QUESTION, ask("127.0.0.1", new PeerSecurity(untrusted.keys(), AUTHORITY.trust(), true)));
+        QUESTION,
+        ask(
+            "127.0.0.1",
+            new PeerSecurity(new PeerTls(untrusted.keys(), AUTHORITY.trust(), false, true, null))));
     assertEquals(1, nodes.plainAccepted());
   }
 
@@ -162,7 +172,7 @@ final class PeerSecurityTest {
   @EnabledOnOs(OS.LINUX) // others have only one address on loopback
   void theTrustManagerLearnsFromWhereANodeCalls() throws IOException {
     SwitchedTrust trust = new SwitchedTrust(AUTHORITY.trust());
-    serve(new PeerSecurity(NODE.keys(), trust, false));
+    serve(new PeerSecurity(new PeerTls(NODE.keys(), trust, false, false, null)));
     InetAddress source = InetAddress.ofLiteral("127.0.0.2");
     assertEquals(
         QUESTION,
@@ -177,7 +187,9 @@ final class PeerSecurityTest {
     String secured = nodes.listenOn(folder.resolve("tls"));
     assertEquals(QUESTION, nodes.calls(SECURITY).call(secured, QUESTION, TIMEOUT).join());
     TestIdentity untrusted = OTHER.issue(CertificateSpec.node("n2"));
-    PeerCalls stranger = nodes.calls(new PeerSecurity(untrusted.keys(), AUTHORITY.trust(), false));
+    PeerCalls stranger =
+        nodes.calls(
+            new PeerSecurity(new PeerTls(untrusted.keys(), AUTHORITY.trust(), false, false, null)));
     CompletionException refusal =
         assertThrows(
             CompletionException.class, () -> stranger.call(secured, QUESTION, TIMEOUT).join());
@@ -201,7 +213,7 @@ final class PeerSecurityTest {
   @Test
   void sessionsAreNotResumed() throws IOException {
     SwitchedTrust trust = new SwitchedTrust(AUTHORITY.trust());
-    serve(new PeerSecurity(NODE.keys(), trust, false));
+    serve(new PeerSecurity(new PeerTls(NODE.keys(), trust, false, false, null)));
     SSLContext node = AUTHORITY.context(NODE);
     connect(node, "TLSv1.3");
     trust.trustNobody();

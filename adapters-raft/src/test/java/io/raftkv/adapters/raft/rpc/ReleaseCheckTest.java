@@ -13,6 +13,7 @@ import io.raftkv.adapters.raft.message.OlderReleaseException;
 import io.raftkv.domain.BatchFormat;
 import io.raftkv.domain.OldestRelease;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,8 +29,8 @@ final class ReleaseCheckTest {
     identityIn(folder)
         .store(
             Member.create("n1", UUID.randomUUID(), any)
-                .withPeer("old", new Member.Peer(any, OldestRelease.FORMAT - 1))
-                .withPeer("supported", new Member.Peer(any, OldestRelease.FORMAT)));
+                .withPeer("old", new Member.Peer(any, OldestRelease.FORMAT - 1, Map.of()))
+                .withPeer("supported", new Member.Peer(any, OldestRelease.FORMAT, Map.of())));
     LocalIdentity restarted = identityIn(folder);
     var _ = restarted.read();
     check.use(restarted);

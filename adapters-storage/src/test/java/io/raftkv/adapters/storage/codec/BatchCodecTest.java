@@ -106,7 +106,7 @@ final class BatchCodecTest {
             case 16 -> new Command.BumpRevision(random.nextLong(Command.BumpRevision.ABOVE_MAX));
             case 8 -> txn();
             case 9 -> new Command.SetStoreId(random.nextLong(1, Long.MAX_VALUE));
-            case 5 -> new Command.Idempotent(id(), change());
+            case 5 -> new Command.Idempotent(id(), change(), null);
             case 6 -> new Command.Authenticated(authContext(), by());
             case 7 -> new Command.ChangeAccess(accessChange());
             case 0 -> new Command.SetDeadline(key(), random.nextLong());
@@ -181,7 +181,7 @@ final class BatchCodecTest {
     Command first = new Command.GrantLease(7, 8, LeaseOwner.NO_ROOT);
     Command later =
         new Command.Authenticated(
-            authContext(), new Command.Idempotent(new RequestId("c", 1, 7), deleteRange()));
+            authContext(), new Command.Idempotent(new RequestId("c", 1, 7), deleteRange(), null));
     assertEquals(OldestRelease.FORMAT, format(first));
     assertEquals(BatchFormat.THIRTEENTH, encode(new CommandBatch(1, List.of(first, later)))[0]);
   }
@@ -189,8 +189,8 @@ final class BatchCodecTest {
   private Command by() {
     return switch (random.nextInt(5)) {
       case 3 -> new Command.RevokeLease(lease());
-      case 4 -> new Command.Idempotent(id(), deleteRange());
-      case 0 -> new Command.Idempotent(id(), random.nextBoolean() ? change() : txn());
+      case 4 -> new Command.Idempotent(id(), deleteRange(), null);
+      case 0 -> new Command.Idempotent(id(), random.nextBoolean() ? change() : txn(), null);
       case 1 -> new Command.ChangeAccess(accessChange());
       default -> change();
     };

@@ -106,8 +106,8 @@ final class EveryCommandTest {
         new Command.OrderedTxn(
             new TxnTree(List.of(), List.of(new TxnTree.Write.Put(PUT)), List.of()), 9),
         new Command.SetDeadline(KEY, 99),
-        new Command.Idempotent(ID, PUT),
-        new Command.Idempotent(ID.withFingerprint(-7), PUT),
+        new Command.Idempotent(ID, PUT, null),
+        new Command.Idempotent(ID.withFingerprint(-7), PUT, null),
         new Command.Idempotent(ID.withFingerprint(7), PUT, new Fence(3, new RequestId("d", 1))),
         new Command.Authenticated(SENDER, PUT),
         new Command.Labeled(new ChangeLabel(new ChangeId(1, 2), "größer"), null, PUT),
@@ -236,7 +236,8 @@ final class EveryCommandTest {
   @MethodSource("examples")
   void onlyAKeyCommandHasARequestIdAndNoInternalOneHasASender(Command command) throws Exception {
     assertEquals(
-        command instanceof Command.KeyCommand, isDecoded(new Command.Idempotent(ID, PUT), command));
+        command instanceof Command.KeyCommand,
+        isDecoded(new Command.Idempotent(ID, PUT, null), command));
     assertEquals(
         !(command instanceof Command.Internal
             || command instanceof Command.Authenticated
@@ -282,7 +283,7 @@ final class EveryCommandTest {
   @MethodSource("keyCommands")
   void aRetryGetsTheSameOutcomeAndChangesNothing(Command command) {
     apply(primary, BEFORE);
-    List<Command> request = List.of(new Command.Idempotent(ID, command));
+    List<Command> request = List.of(new Command.Idempotent(ID, command, null));
     Outcome outcome = apply(primary, request);
     long revision = primary.view().revision();
 

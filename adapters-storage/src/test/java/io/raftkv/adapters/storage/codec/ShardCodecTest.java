@@ -73,7 +73,7 @@ final class ShardCodecTest {
   private static Stream<ShardCommand> steps() {
     TransferredKey.LeaseCopy lease = new TransferredKey.LeaseCopy(7, 60_000);
     return Stream.of(
-        new ShardCommand.Add(RANGE, NODES),
+        new ShardCommand.Add(RANGE, NODES, false),
         new ShardCommand.SetStage(3, Shard.Stage.SERVING, true),
         new ShardCommand.Remove(4),
         new ShardCommand.Renumber(4, 5),

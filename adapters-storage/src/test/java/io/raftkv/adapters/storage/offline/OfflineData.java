@@ -45,10 +45,8 @@ public final class OfflineData {
             new Command.Idempotent(
                 new RequestId("client", number),
                 new Command.Put(
-                    Key.of("k" + number % 7),
-                    Value.of("v" + number),
-                    9_000_000,
-                    Precondition.NONE)),
+                    Key.of("k" + number % 7), Value.of("v" + number), 9_000_000, Precondition.NONE),
+                null),
             new Command.SetStoreId(number)));
   }
 

@@ -58,12 +58,12 @@ final class KeptSnapshotsTest {
                   grant,
                   put("b", 7),
                   new Command.Compact(1),
-                  new Command.Idempotent(new RequestId("c", 1), deletion));
+                  new Command.Idempotent(new RequestId("c", 1), deletion, null));
           case 7 -> List.of(new Command.ChangeAccess(new AccessChange.AddRole(role)));
           case 8 ->
               List.of(
                   new Command.ShardOp(
-                      new ShardCommand.Add(KeyRange.of(Key.of("m")), Map.of("n1", "h:1"))));
+                      new ShardCommand.Add(KeyRange.of(Key.of("m")), Map.of("n1", "h:1"), false)));
           case 9 -> List.of(grant, owned, put("t/b", 8));
           case 10 -> List.of(new Command.ShardOp(new ShardCommand.RequireFences()));
           case 16 ->

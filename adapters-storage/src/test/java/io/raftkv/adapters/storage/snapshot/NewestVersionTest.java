@@ -84,13 +84,16 @@ final class NewestVersionTest {
         new Command.Idempotent(
             ID,
             new Command.Put(
-                Key.of("k".repeat(70_000)), Value.of("1"), Command.NO_DEADLINE, Precondition.NONE)),
-        new Command.Idempotent(ID, new Command.DeleteRange(List.of(KeyRange.ALL), 9, 9, false, 0)),
+                Key.of("k".repeat(70_000)), Value.of("1"), Command.NO_DEADLINE, Precondition.NONE),
+            null),
+        new Command.Idempotent(
+            ID, new Command.DeleteRange(List.of(KeyRange.ALL), 9, 9, false, 0), null),
         new Command.Idempotent(
             ID,
             new Command.OrderedTxn(
                 new TxnTree(List.of(), List.of(new TxnTree.Write.Delete(KeyRange.ALL)), List.of()),
-                9)));
+                9),
+            null));
   }
 
   @ParameterizedTest
@@ -133,7 +136,7 @@ final class NewestVersionTest {
   void shardsSurviveARestart() throws Exception {
     apply(new Command.Put(Key.of("a"), Value.of("1"), Command.NO_DEADLINE, Precondition.NONE));
     KeyRange moved = KeyRange.prefix("m/".getBytes(StandardCharsets.UTF_8));
-    apply(new Command.ShardOp(new ShardCommand.Add(moved, Map.of("n1", "host:7000"))));
+    apply(new Command.ShardOp(new ShardCommand.Add(moved, Map.of("n1", "host:7000"), false)));
     apply(new Command.ShardOp(new ShardCommand.Release(1, new RangeTransfer(1, false), moved)));
     SnapshotFolder.Stored stored = write();
     assertEquals(17, version(stored));
@@ -218,7 +221,9 @@ final class NewestVersionTest {
     assertEquals(machine.leases().all(), restored.leases().all());
     assertEquals(MemoryEstimate.LEASE_BYTES, restored.leases().bytesOfRoots(KeyRange.ALL));
 
-    apply(new Command.ShardOp(new ShardCommand.Add(KeyRange.of(Key.of("m")), Map.of("n1", "h:1"))));
+    apply(
+        new Command.ShardOp(
+            new ShardCommand.Add(KeyRange.of(Key.of("m")), Map.of("n1", "h:1"), false)));
     assertTrue(hasShards(write()));
     apply(new Command.Put(Key.of("a"), Value.of("1"), Command.NO_DEADLINE, Precondition.NONE));
     apply(new Command.Compact(1));
@@ -242,7 +247,8 @@ final class NewestVersionTest {
     apply(
         new Command.Idempotent(
             ID,
-            new Command.Put(Key.of("a"), Value.of("1"), Command.NO_DEADLINE, Precondition.NONE)));
+            new Command.Put(Key.of("a"), Value.of("1"), Command.NO_DEADLINE, Precondition.NONE),
+            null));
     assertEquals(17, version(write()));
   }
 
@@ -251,8 +257,9 @@ final class NewestVersionTest {
     Command put = new Command.Put(Key.of("a"), Value.EMPTY, Command.NO_DEADLINE, Precondition.NONE);
     List<RequestId> ids =
         List.of(ID.withFingerprint(5), RequestId.of(new UUID(1, 2)).withFingerprint(-6));
-    apply(new Command.Idempotent(new RequestId("c", 2), put));
-    List<Outcome> first = ids.stream().map(id -> apply(new Command.Idempotent(id, put))).toList();
+    apply(new Command.Idempotent(new RequestId("c", 2), put, null));
+    List<Outcome> first =
+        ids.stream().map(id -> apply(new Command.Idempotent(id, put, null))).toList();
     SnapshotFolder.Stored stored = write();
     assertEquals(19, version(stored));
     assertFalse(hasShards(stored));

@@ -69,8 +69,8 @@ final class SnapshotReaderFuzzTest implements FuzzTarget<StateMachine> {
     return List.of(
         new Command.SetStoreId(5),
         new Command.GrantLease(7, 5_000, new LeaseOwner(Key.of("a"), null)),
-        new Command.Idempotent(new RequestId("c", 1), put),
-        new Command.Idempotent(new RequestId("c", 2), new Command.Batch(List.of(put, put))),
+        new Command.Idempotent(new RequestId("c", 1), put, null),
+        new Command.Idempotent(new RequestId("c", 2), new Command.Batch(List.of(put, put)), null),
         new Command.Put(Key.of("b"), Value.EMPTY, 0, Precondition.NONE),
         new Command.Compact(1),
         new Command.ChangeAccess(
@@ -81,7 +81,7 @@ final class SnapshotReaderFuzzTest implements FuzzTarget<StateMachine> {
         new Command.ChangeAccess(
             new AccessChange.AddRole(new NamedRole("app", List.of(permission)))),
         new Command.ChangeAccess(new AccessChange.GrantRole(ID, "app", 2)),
-        new Command.ShardOp(new ShardCommand.Add(RANGE, Map.of("n1", "h:1"))),
+        new Command.ShardOp(new ShardCommand.Add(RANGE, Map.of("n1", "h:1"), false)),
         new Command.ShardOp(new ShardCommand.KeepTogether(new ShardEntry.NoSplitRange(RANGE, 9))),
         new Command.ShardOp(new ShardCommand.RegisterLeases(1, List.of(7L))),
         new Command.TwoPhaseOp(new TwoPhaseCommand.Prepare(ID, 0, KeyRanges.ALL.without(RANGE))));

@@ -59,7 +59,7 @@ final class Batches {
     Command command =
         new Command.Put(Key.of("k" + number % 20), Value.wrap(value), 0, Precondition.NONE);
     if (number % 4 == 1) {
-      command = new Command.Idempotent(new RequestId("c" + number % 7, number), command);
+      command = new Command.Idempotent(new RequestId("c" + number % 7, number), command, null);
     }
     return new CommandBatch(number, List.of(command));
   }

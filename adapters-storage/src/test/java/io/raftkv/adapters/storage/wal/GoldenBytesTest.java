@@ -356,8 +356,8 @@ final class GoldenBytesTest {
         List.of(
             put,
             put,
-            new Command.Idempotent(new RequestId("me", 5), other),
-            new Command.Idempotent(new RequestId("me", 6), delete));
+            new Command.Idempotent(new RequestId("me", 5), other, null),
+            new Command.Idempotent(new RequestId("me", 6), delete, null));
     var _ = machine.apply(new LogEntry(9, 1, new CommandBatch(0x01020304L, commands)));
     return machine;
   }

@@ -215,60 +215,6 @@ public interface Cluster {
       return unavailableReason == null && matchIndex - appliedIndex <= UNAPPLIED_MAX;
     }
 
-    /** Creates a member without further APIs. */
-    public Member(
-        String id,
-        String address,
-        boolean voter,
-        String state,
-        @Nullable String httpAddress,
-        @Nullable String version,
-        long matchIndex,
-        long appliedIndex,
-        long lag,
-        @Nullable String unavailableReason,
-        @Nullable NodeCondition condition) {
-      this(
-          id,
-          address,
-          voter,
-          state,
-          httpAddress,
-          version,
-          matchIndex,
-          appliedIndex,
-          lag,
-          unavailableReason,
-          condition,
-          Map.of());
-    }
-
-    /** Creates a member whose condition is unknown. */
-    public Member(
-        String id,
-        String address,
-        boolean voter,
-        String state,
-        @Nullable String httpAddress,
-        @Nullable String version,
-        long matchIndex,
-        long appliedIndex,
-        long lag,
-        @Nullable String unavailableReason) {
-      this(
-          id,
-          address,
-          voter,
-          state,
-          httpAddress,
-          version,
-          matchIndex,
-          appliedIndex,
-          lag,
-          unavailableReason,
-          null);
-    }
-
     /** Returns whether the member answers. */
     public boolean responds() {
       return !state.equals(UNREACHABLE);

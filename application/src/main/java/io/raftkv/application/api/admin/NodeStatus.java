@@ -20,11 +20,6 @@ public record NodeStatus(
     @Nullable String grpcAddress,
     @Nullable NotReady notReady,
     @Nullable FatalCondition fatalCondition) {
-  /** Creates the status of a healthy node that serves no gRPC. */
-  public NodeStatus(
-      String mode, String role, @Nullable String leaderHttpAddress, @Nullable NotReady notReady) {
-    this(mode, role, leaderHttpAddress, null, notReady, null);
-  }
 
   /**
    * The reason why a node is not ready.

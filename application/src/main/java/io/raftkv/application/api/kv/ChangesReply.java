@@ -26,11 +26,6 @@ public sealed interface ChangesReply extends KvReply permits ChangesReply.Rows, 
       rows = List.copyOf(rows);
     }
 
-    /** Creates a page of a history that has dropped nothing. */
-    public Rows(List<Row> rows, @Nullable Position next) {
-      this(rows, next, 0);
-    }
-
     /** Returns the same page with each row converted. */
     public Rows map(UnaryOperator<Row> convert) {
       return new Rows(rows.stream().map(convert).toList(), next, droppedMillis);
@@ -78,30 +73,6 @@ public sealed interface ChangesReply extends KvReply permits ChangesReply.Rows, 
       @Nullable String author,
       @Nullable String apiKey,
       @Nullable ChangeLabel label) {
-    /** Creates a row without a label. */
-    public Row(
-        Position position,
-        int written,
-        int deleted,
-        int expired,
-        Key key,
-        @Nullable UUID authorId,
-        @Nullable String author,
-        @Nullable String apiKey) {
-      this(position, written, deleted, expired, key, authorId, author, apiKey, null);
-    }
-
-    /** Creates a row that names no API key. */
-    public Row(
-        Position position,
-        int written,
-        int deleted,
-        int expired,
-        Key key,
-        @Nullable UUID authorId,
-        @Nullable String author) {
-      this(position, written, deleted, expired, key, authorId, author, null);
-    }
 
     /** Returns the change of which this is a step; null if it is a change of its own. */
     public @Nullable ChangeId change() {

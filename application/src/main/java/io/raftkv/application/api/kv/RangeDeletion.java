@@ -39,11 +39,6 @@ public record RangeDeletion(
     this(ranges, atOnceKeys, previousBytes, 0, null);
   }
 
-  /** Creates a request to delete the keys of one range in steps. */
-  public RangeDeletion(KeyRange range) {
-    this(List.of(range), 0, 0);
-  }
-
   /** Returns the same request for other ranges. */
   public RangeDeletion withRanges(List<KeyRange> others) {
     return new RangeDeletion(others, atOnceKeys, previousBytes, deletedBefore, partOf);

@@ -24,19 +24,7 @@ public interface Tokens {
       long epoch,
       long issuedMillis,
       long expiresMillis,
-      boolean isRenewable) {
-    /** Creates the claims of a token that ends at its time. */
-    public Claims(
-        UUID id,
-        UUID userId,
-        String userName,
-        Role role,
-        long epoch,
-        long issuedMillis,
-        long expiresMillis) {
-      this(id, userId, userName, role, epoch, issuedMillis, expiresMillis, false);
-    }
-  }
+      boolean isRenewable) {}
 
   /** Returns a signed token with these claims. */
   String issue(Claims claims);

@@ -53,10 +53,6 @@ public interface LeaseRenewer {
      * @param revision the leader's revision at that moment, or {@link Leases#UNKNOWN_REVISION}
      */
     record Remaining(List<Long> millis, long revision) implements Response {
-      /** Creates a response without a revision. */
-      public Remaining(List<Long> millis) {
-        this(millis, Leases.UNKNOWN_REVISION);
-      }
 
       public Remaining {
         millis = List.copyOf(millis);

@@ -28,11 +28,6 @@ public sealed interface StatsResponse extends ShardResponse {
       groups = List.copyOf(groups);
       notWorking = List.copyOf(notWorking);
     }
-
-    /** Describes a node whose replicas all work. */
-    public Report(String zone, long quotaBytes, long replicasMax, List<ShardStats> groups) {
-      this(zone, quotaBytes, replicasMax, groups, List.of());
-    }
   }
 
   /**

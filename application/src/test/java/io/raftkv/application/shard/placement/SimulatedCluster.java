@@ -310,6 +310,17 @@ public final class SimulatedCluster {
 
   Member member(String id) {
     return new Member(
-        id, id, true, answers(id) ? "follower" : Member.UNREACHABLE, null, null, 1, 1, 0, null);
+        id,
+        id,
+        true,
+        answers(id) ? "follower" : Member.UNREACHABLE,
+        null,
+        null,
+        1,
+        1,
+        0,
+        null,
+        null,
+        Map.of());
   }
 }

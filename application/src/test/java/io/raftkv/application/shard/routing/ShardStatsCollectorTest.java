@@ -16,7 +16,7 @@ final class ShardStatsCollectorTest {
   }
 
   private static Report node(long quotaBytes, ShardStats... groups) {
-    return new Report("", quotaBytes, 9, List.of(groups));
+    return new Report("", quotaBytes, 9, List.of(groups), List.of());
   }
 
   @Test

@@ -160,7 +160,7 @@ final class NarrowedRightsTest {
     assertEquals(withValues.denied(Denial.SCOPE), store.execute(withValues).join());
     assertInstanceOf(
         RangeDeletionReply.Done.class,
-        store.deleteRange(new RangeDeletion(KeyRange.ALL), null).join());
+        store.deleteRange(new RangeDeletion(List.of(KeyRange.ALL), 0, 0), null).join());
   }
 
   @Test
@@ -232,7 +232,8 @@ final class NarrowedRightsTest {
     narrow(NARROW);
 
     assertEquals(new WriteReply.Denied(Denial.SCOPE), readmitted().put(leased, null).join());
-    var reply = readmitted().deleteRange(new RangeDeletion(KeyRange.ALL), null).join();
+    var reply =
+        readmitted().deleteRange(new RangeDeletion(List.of(KeyRange.ALL), 0, 0), null).join();
     assertEquals(1, assertInstanceOf(RangeDeletionReply.Done.class, reply).keys());
   }
 }

@@ -7,11 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.application.access.OptionalAuth;
 import io.raftkv.application.admission.Admission;
 import io.raftkv.application.admission.AdmissionControl;
+import io.raftkv.application.admission.LocalOnly;
+import io.raftkv.application.admission.SecurityGate;
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.Origin;
 import io.raftkv.application.api.auth.AccountReply;
 import io.raftkv.application.api.auth.Accounts;
 import io.raftkv.application.api.auth.Credentials;
+import io.raftkv.application.fairness.Fairness;
 import io.raftkv.application.port.auth.RateLimiter;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.domain.access.Action;
@@ -44,7 +47,10 @@ final class OptionalAuthTest {
               live.machine()::authState,
               (method, outcome) -> attempts.add(method + " " + outcome)),
           RateLimiter.NONE,
-          RealTime.SCHEDULER);
+          RealTime.SCHEDULER,
+          SecurityGate.OPEN,
+          LocalOnly.OFF,
+          Fairness.withDefaults(RealTime.SCHEDULER));
 
   @BeforeEach
   void start() {

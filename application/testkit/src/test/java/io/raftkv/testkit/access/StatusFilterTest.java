@@ -5,9 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.raftkv.application.admission.Admission;
 import io.raftkv.application.admission.AdmissionControl;
+import io.raftkv.application.admission.LocalOnly;
+import io.raftkv.application.admission.SecurityGate;
 import io.raftkv.application.api.admin.Alarm;
 import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.api.admin.NodeCondition;
+import io.raftkv.application.fairness.Fairness;
 import io.raftkv.application.port.auth.RateLimiter;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Role;
@@ -43,9 +47,17 @@ final class StatusFilterTest {
 
   private List<String> messages(String name, Scope scope) {
     Admission admission =
-        new AdmissionControl(live.access().access(), RateLimiter.NONE, RealTime.SCHEDULER)
+        new AdmissionControl(
+                live.access().access(),
+                RateLimiter.NONE,
+                RealTime.SCHEDULER,
+                SecurityGate.OPEN,
+                LocalOnly.OFF,
+                Fairness.withDefaults(RealTime.SCHEDULER))
             .admit(callers.caller(name, Role.READ, scope), Action.READ_STATUS, "nodes");
-    NodeCondition condition = new NodeCondition(1, 1, 1, 1, 1, 1, 1, "", ALARMS, List.of());
+    NodeCondition condition =
+        new NodeCondition(
+            1, 1, 1, 1, 1, 1, 1, "", ALARMS, List.of(), LeaderPreference.NEUTRAL, 1, "", -1, null);
     Cluster.Member member =
         new Cluster.Member(
             "n1", "h:1", true, "leader", null, null, 1, 1, 0, null, condition, Map.of());

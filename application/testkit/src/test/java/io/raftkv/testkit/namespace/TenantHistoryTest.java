@@ -170,7 +170,7 @@ final class TenantHistoryTest {
     KeyRange other = KeyRange.prefix(new byte[] {'x'});
     for (ShardCommand step :
         List.of(
-            new ShardCommand.Add(other, Map.of("n1", "host:1")),
+            new ShardCommand.Add(other, Map.of("n1", "host:1"), false),
             new ShardCommand.Discard(1, other, 1))) {
       assertAtOnce(live.groupCommit().submit(new Command.ShardOp(step)));
     }

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.raftkv.application.admission.Admission;
 import io.raftkv.application.admission.AdmissionControl;
+import io.raftkv.application.admission.LocalOnly;
+import io.raftkv.application.admission.SecurityGate;
 import io.raftkv.application.admission.StatusFilter;
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.Refusal;
@@ -28,6 +30,7 @@ import io.raftkv.application.api.watch.Watch;
 import io.raftkv.application.api.watch.WatchQuery;
 import io.raftkv.application.api.watch.WatchSignal;
 import io.raftkv.application.api.watch.Watcher;
+import io.raftkv.application.fairness.Fairness;
 import io.raftkv.application.port.auth.RateLimiter;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Decision;
@@ -77,7 +80,7 @@ final class TenantQuotaTest {
   TenantQuotaTest() {
     for (ShardCommand step :
         List.of(
-            new ShardCommand.Add(RANGE, Map.of("n1", "host:7000")),
+            new ShardCommand.Add(RANGE, Map.of("n1", "host:7000"), false),
             new ShardCommand.KeepTogether(new ShardEntry.NoSplitRange(RANGE, QUOTA)))) {
       var _ = live.groupCommit().submit(new Command.ShardOp(step)).join();
     }
@@ -234,7 +237,13 @@ final class TenantQuotaTest {
           }
         };
     Admission admitted =
-        new AdmissionControl(access, RateLimiter.NONE, RealTime.SCHEDULER)
+        new AdmissionControl(
+                access,
+                RateLimiter.NONE,
+                RealTime.SCHEDULER,
+                SecurityGate.OPEN,
+                LocalOnly.OFF,
+                Fairness.withDefaults(RealTime.SCHEDULER))
             .admit(acme, Action.READ_STATUS, "stats");
     StatusFilter figures = assertInstanceOf(Admission.Granted.class, admitted).statusFilter();
 

@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Attempts of writes with an id that are held up, while their keys move and a retry is applied. */
 final class LateAttemptsTest extends ShardsTestCase {
   private static final RequestId ID = new RequestId("c", 1);
-  private static final RangeDeletion EVERYTHING = new RangeDeletion(KeyRange.ALL);
+  private static final RangeDeletion EVERYTHING = new RangeDeletion(List.of(KeyRange.ALL), 0, 0);
   private static final List<String> KEYS = List.of("a", "b", "c", "d");
 
   private final AtomicLong nanos = new AtomicLong();

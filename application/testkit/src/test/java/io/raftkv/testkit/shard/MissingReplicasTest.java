@@ -9,6 +9,7 @@ import io.raftkv.application.shard.placement.BalancerOptions;
 import io.raftkv.application.shard.rpc.ShardTransport;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,7 +37,8 @@ final class MissingReplicasTest extends ShardsTestCase {
   }
 
   private static Cluster.Member member(String id, String state) {
-    return new Cluster.Member(id, id + ":1", true, state, null, null, 0, 0, 0, null);
+    return new Cluster.Member(
+        id, id + ":1", true, state, null, null, 0, 0, 0, null, null, Map.of());
   }
 
   private void catchUp() {

@@ -143,7 +143,7 @@ final class ShardBackupsTest extends ShardsTestCase {
     }
     ShardEntry.NoSplitRange noSplit = new ShardEntry.NoSplitRange(range("m/1", "m/2"), 1 << 30);
     step(new ShardCommand.KeepTogether(noSplit));
-    step(new ShardCommand.Add(range("x", "y"), Map.of("n9", "host:9")));
+    step(new ShardCommand.Add(range("x", "y"), Map.of("n9", "host:9"), false));
     Backup backup = backup(() -> {});
     assertEquals(Set.of("a", "m/1", "m/2", "m/3", "x"), backup.keys().keySet());
     assertTrue(backup.shards().ownedRanges().isAll());

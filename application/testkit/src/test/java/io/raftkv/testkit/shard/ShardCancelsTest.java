@@ -113,7 +113,7 @@ final class ShardCancelsTest extends ShardsTestCase {
     Shard now = groups.map().shardOf(Key.of("m"));
     ShardCommand step =
         now == null || now.id() == neighbour
-            ? new ShardCommand.Add(KEYS, Map.of("n1", "host:1"))
+            ? new ShardCommand.Add(KEYS, Map.of("n1", "host:1"), false)
             : new ShardCommand.Merge(now.id(), random.nextBoolean() ? neighbour : 0);
     long id = assertInstanceOf(Outcome.ShardCommandApplied.class, step(step)).number();
     await("the group is open", () -> groups.of(id) != null);

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Writes with an id that are repeated after their keys have moved. */
 final class ShardRetriesTest extends ShardsTestCase {
   private static final RequestId ID = new RequestId("c", 1);
-  private static final RangeDeletion EVERYTHING = new RangeDeletion(KeyRange.ALL);
+  private static final RangeDeletion EVERYTHING = new RangeDeletion(List.of(KeyRange.ALL), 0, 0);
 
   private static Command.Put set(String key) {
     return new Command.Put(Key.of(key), Value.of("1"), 0, Precondition.NONE);
@@ -227,7 +227,7 @@ final class ShardRetriesTest extends ShardsTestCase {
     assertEquals(first, store().deleteRange(EVERYTHING, id(true, 1)).join());
     assertEquals(
         new RangeDeletionReply.Stopped(0, new WriteReply.Applied(new Outcome.RequestIdReused())),
-        store().deleteRange(new RangeDeletion(range("a", "b")), id(true, 2)).join());
+        store().deleteRange(new RangeDeletion(List.of(range("a", "b")), 0, 0), id(true, 2)).join());
     assertEquals(List.of("a", "m1"), keys());
     assertEquals(
         groups.first().stateMachine().uuidBytes(), groups.first().stateMachine().requestBytes());

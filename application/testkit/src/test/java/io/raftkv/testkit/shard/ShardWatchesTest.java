@@ -197,7 +197,7 @@ final class ShardWatchesTest extends ShardsTestCase {
     write("m", "1");
     assertInstanceOf(
         Outcome.ShardCommandApplied.class,
-        step(new ShardCommand.Add(range("m", "p"), Map.of("n9", "host:9"))));
+        step(new ShardCommand.Add(range("m", "p"), Map.of("n9", "host:9"), false)));
     ShardWatcher watcher = new ShardWatcher(KeyRange.ALL).begin(groups);
     write("m", "2");
     assertEquals(List.of("m=2"), watcher.await(1));

@@ -121,7 +121,7 @@ public abstract class ShardsTestCase {
     long id =
         assertInstanceOf(
                 Outcome.ShardCommandApplied.class,
-                step(new ShardCommand.Add(range, Map.of("n1", "host:1"))))
+                step(new ShardCommand.Add(range, Map.of("n1", "host:1"), false)))
             .number();
     await("the group is open", () -> groups.of(id) != null);
     awaitTransfer(id);

@@ -62,9 +62,9 @@ final class RangeDeletionTest {
     fill(2_500, 3);
     RequestId id = new RequestId("c", 1);
     RangeDeletionReply expected = new RangeDeletionReply.Done(6, 2_500, List.of(), true);
-    assertEquals(expected, delete(new RangeDeletion(FOLDER), id));
+    assertEquals(expected, delete(new RangeDeletion(List.of(FOLDER), 0, 0), id));
     fill(1, 3);
-    assertEquals(expected, delete(new RangeDeletion(FOLDER), id));
+    assertEquals(expected, delete(new RangeDeletion(List.of(FOLDER), 0, 0), id));
     assertEquals(1, live.machine().view().keys());
   }
 
@@ -98,7 +98,7 @@ final class RangeDeletionTest {
     fill(3, 3);
     ScopedCallers callers = new ScopedCallers(live);
     Scope scope = Scope.of(List.of(Key.of("a/00001"), Key.of("b/")));
-    RangeDeletion all = new RangeDeletion(KeyRange.ALL);
+    RangeDeletion all = new RangeDeletion(List.of(KeyRange.ALL), 0, 0);
     assertEquals(
         new RangeDeletionReply.Stopped(0, new WriteReply.Denied(Denial.ROLE)),
         callers.store("reader", Role.READ, scope).deleteRange(all, null).join());

@@ -8,11 +8,13 @@ import io.raftkv.adapters.grpc.etcd.call.ResponseHeaders;
 import io.raftkv.adapters.grpc.etcd.watch.EtcdWatchService;
 import io.raftkv.adapters.grpc.server.CallMemory;
 import io.raftkv.adapters.grpc.server.CallOrigin;
+import io.raftkv.application.api.Arrival;
 import io.raftkv.application.api.admin.Leadership;
 import io.raftkv.application.api.admin.NodeStatus;
 import io.raftkv.application.api.admin.NodeStatusProvider;
 import io.raftkv.application.api.admin.StoreStatistics;
 import io.raftkv.application.budget.Reservation;
+import io.raftkv.application.fairness.ClientRequest;
 import io.raftkv.application.trace.RequestTrace;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.key.Key;
@@ -101,7 +103,7 @@ final class EtcdWatchClient implements Client {
           new NodeStatusProvider() {
             @Override
             public NodeStatus status() {
-              return new NodeStatus("cluster", Leadership.FOLLOWER, null, null);
+              return new NodeStatus("cluster", Leadership.FOLLOWER, null, null, null, null);
             }
 
             @Override
@@ -121,8 +123,10 @@ final class EtcdWatchClient implements Client {
           new CallOrigin(
               InetAddress.getLoopbackAddress(),
               null,
-              false,
-              new RequestTrace("request", null, false));
+              new Arrival(!false, false, null),
+              new RequestTrace("request", null, false),
+              ClientRequest.untracked(0),
+              null);
 
       return Context.ROOT.withValues(
           CallContext.CURRENT,

@@ -10,6 +10,7 @@ import io.raftkv.domain.key.KeyRange;
 import io.raftkv.simulation.engine.SeededRandom;
 import io.raftkv.simulation.model.SimulatedUser;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** Adds keys until the store is full, and now and then deletes them all. */
@@ -33,7 +34,7 @@ final class FillClient implements Client {
     if (random.chance(0.003)) {
       request =
           new KvRequest.DeleteRange(
-              new RangeDeletion(KeyRange.prefix(new byte[] {'f'})),
+              new RangeDeletion(List.of(KeyRange.prefix(new byte[] {'f'})), 0, 0),
               new RequestId("fill" + workload.nextNumber(), 1));
     } else {
       int count = random.oneOf(1, 1, 8);

@@ -177,7 +177,8 @@ public final class Workload {
                   ReadConsistency.LINEARIZABLE)));
       checkServed(
           server,
-          new KvRequest.DeleteRange(new RangeDeletion(KeyRange.prefix(new byte[] {'k'})), null));
+          new KvRequest.DeleteRange(
+              new RangeDeletion(List.of(KeyRange.prefix(new byte[] {'k'})), 0, 0), null));
       if (!settings.fills()) {
         Key key = SimulatedUser.ADMIN.key(random.nextInt(settings.keys()));
         checkServed(

@@ -227,7 +227,22 @@ public final class Server implements GroupAdapters {
   }
 
   private NodeCondition condition() {
-    return new NodeCondition(0, 0, 0, 0, -1, 0, 0, "", List.of(), List.of())
+    return new NodeCondition(
+            0,
+            0,
+            0,
+            0,
+            -1,
+            0,
+            0,
+            "",
+            List.of(),
+            List.of(),
+            LeaderPreference.NEUTRAL,
+            0,
+            "",
+            -1,
+            null)
         .with(isSlow ? LeaderPreference.AVOID : LeaderPreference.NEUTRAL)
         .withDelay(slowness.delayMillis());
   }

@@ -74,7 +74,8 @@ final class ReplicaAdmin implements Cluster {
               applied,
               0,
               responds ? null : state,
-              responds && other != null ? other.condition.get() : null));
+              responds && other != null ? other.condition.get() : null,
+              Map.of()));
     }
     return members;
   }

@@ -47,7 +47,12 @@ final class MessagesTest {
   private static final CommandLine KVCLI =
       new KvCli(
               new CliContext(
-                  InputStream.nullInputStream(), System.out, System.err, _ -> null, Map.of()))
+                  InputStream.nullInputStream(),
+                  System.out,
+                  System.err,
+                  _ -> null,
+                  Map.of(),
+                  () -> false))
           .commands();
 
   @BeforeAll

@@ -42,7 +42,12 @@ record Commands(Deployment deployment) {
         (out, err) ->
             new KvCli(
                     new CliContext(
-                        InputStream.nullInputStream(), out, err, _ -> null, environment(site)))
+                        InputStream.nullInputStream(),
+                        out,
+                        err,
+                        _ -> null,
+                        environment(site),
+                        () -> false))
                 .run(arguments.toArray(String[]::new)));
   }
 

@@ -228,7 +228,8 @@ final class CommandAdviceIT {
             new PrintStream(out, true, UTF_8),
             new PrintStream(err, true, UTF_8),
             _ -> null,
-            environment);
+            environment,
+            () -> false);
     int code = new KvCli(context).run(arguments.toArray(String[]::new));
     return new ToolRun(code, out.toString(UTF_8), err.toString(UTF_8));
   }
@@ -669,7 +670,12 @@ final class CommandAdviceIT {
   private Object followAsExport() {
     var cli =
         new CliContext(
-            InputStream.nullInputStream(), System.out, System.err, _ -> null, environment);
+            InputStream.nullInputStream(),
+            System.out,
+            System.err,
+            _ -> null,
+            environment,
+            () -> false);
     CompletableFuture<Object> first = new CompletableFuture<>();
     try (RaftKvStore store = new RaftKvStore(cli::connect)) {
       ChangeStream changes = store.follow("", 2, first::complete);

@@ -116,7 +116,8 @@ final class ClusterCreationTest {
     int port = Integer.parseInt(address.substring(address.indexOf(':') + 1));
     try (ServerSocket _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
       BindException error =
-          assertThrows(BindException.class, () -> nodes.start("n1", new StartMode.CreateAlone()));
+          assertThrows(
+              BindException.class, () -> nodes.start("n1", new StartMode.CreateAlone(false)));
       assertEquals(
           "cannot listen to the other nodes on " + address + ": Address already in use",
           error.getMessage());
@@ -155,7 +156,7 @@ final class ClusterCreationTest {
     nodes.start(
         "n3",
         new StartMode.CreateTogether(Map.of("n1", nodes.address("n1"), "n3", nodes.address("n3"))));
-    nodes.start("n1", new StartMode.CreateAlone());
+    nodes.start("n1", new StartMode.CreateAlone(false));
     Cluster cluster = nodes.get("n3").node().cluster();
     TestNodes.await(
         "n3 names the cause",
@@ -319,7 +320,7 @@ final class ClusterCreationTest {
 
   @Test
   void firstNodeThatLostItsDiskCreatesNoNewCluster() throws IOException {
-    nodes.start("n1", new StartMode.CreateAlone());
+    nodes.start("n1", new StartMode.CreateAlone(false));
     write("n1", "a");
     nodes.start("n2", new StartMode.Join());
     assertEquals(
@@ -327,11 +328,11 @@ final class ClusterCreationTest {
         nodes.get("n1").node().cluster().join(new JoinRequest("n2", nodes.address("n2"))).join());
     nodes.stop("n1");
     wipe("n1");
-    nodes.start("n1", new StartMode.CreateAlone());
+    nodes.start("n1", new StartMode.CreateAlone(false));
     TestNodes.await(
         "n1 stops serving", () -> nodes.get("n1").node().unavailableReason() == Refusal.REMOVED);
     nodes.stop("n1");
-    String reason = refusal("n1", new StartMode.CreateAlone());
+    String reason = refusal("n1", new StartMode.CreateAlone(false));
     assertTrue(reason.contains("stays out"), reason);
   }
 

@@ -263,7 +263,7 @@ final class DamagedMemberTest {
   /** Leaves three stopped members, and a copy of the first one from before the others joined. */
   private Path growFromOneMember() throws IOException {
     nodes.named("n1", "n2", "n3");
-    nodes.start("n1", new StartMode.CreateAlone());
+    nodes.start("n1", new StartMode.CreateAlone(false));
     put(1);
     TestNodes.await("n1 has stopped writing its member file", () -> hasJoined("n1"));
     Path copy = folder.resolve("copy");
@@ -313,7 +313,8 @@ final class DamagedMemberTest {
   void firstMemberWithoutItsLogAndItsListOfMembersDoesNotLeadAlone() throws IOException {
     var _ = growFromOneMember();
     remove("n1", SEGMENTS + "|raft-meta.conf");
-    nodes.start("n1", new StartMode.CreateAlone()); // a lone member lifts its limit while it starts
+    nodes.start(
+        "n1", new StartMode.CreateAlone(false)); // a lone member lifts its limit while it starts
     assertEquals(1, files("n1", "log-dropped").size());
     startJoinedMembers();
     put(1);
@@ -324,7 +325,7 @@ final class DamagedMemberTest {
     putBack(growFromOneMember());
     startJoinedMembers();
     put(1);
-    nodes.start("n1", new StartMode.CreateAlone());
+    nodes.start("n1", new StartMode.CreateAlone(false));
     put(0);
     nodes.stop("n2");
     put(1);
@@ -333,7 +334,7 @@ final class DamagedMemberTest {
   @Test
   void copyThatHasLedAloneStopsAndRemovesNobody() throws IOException {
     putBack(growFromOneMember());
-    nodes.start("n1", new StartMode.CreateAlone());
+    nodes.start("n1", new StartMode.CreateAlone(false));
     put(new byte[1]);
     revision--; // only the copy has this write
     startJoinedMembers();
@@ -381,7 +382,7 @@ final class DamagedMemberTest {
 
   /** Leaves a running member with two segments, since each term begins one. */
   private StartMode startAloneTwice() throws IOException {
-    StartMode alone = new StartMode.CreateAlone();
+    StartMode alone = new StartMode.CreateAlone(false);
     nodes.named("n1");
     for (int i = 0; i < 2; i++) {
       nodes.stop("n1");

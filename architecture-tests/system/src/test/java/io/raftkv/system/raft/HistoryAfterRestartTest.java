@@ -31,7 +31,7 @@ final class HistoryAfterRestartTest {
   void watchesCanBeginBeforeTheNewestSnapshot() throws IOException {
     try (TestNodes nodes = new TestNodes(folder, SNAPSHOT_EVERY).named("n1")) {
       assertInstanceOf(
-          LogStart.Ready.class, nodes.start("n1", new StartMode.CreateAlone()).start());
+          LogStart.Ready.class, nodes.start("n1", new StartMode.CreateAlone(false)).start());
       nodes.leader();
       for (int i = 0; i < 5 * SNAPSHOT_EVERY; i++) {
         Command put =

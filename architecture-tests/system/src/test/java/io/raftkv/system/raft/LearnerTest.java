@@ -34,7 +34,7 @@ final class LearnerTest {
   @BeforeEach
   void begin() throws IOException {
     nodes = new TestNodes(folder, 1_000_000).named("n1", "n2", "n3");
-    nodes.start("n1", new StartMode.CreateAlone());
+    nodes.start("n1", new StartMode.CreateAlone(false));
     put();
   }
 
@@ -169,7 +169,7 @@ final class LearnerTest {
   void refusedChangesSucceedAfterTheStepsThatTheyName() throws IOException {
     JoinRequest learner = new JoinRequest("n2", nodes.address("n2"), true);
     assertAdvises("start it with raft.join_addr", at("n1").join(learner));
-    nodes.start("n2", new StartMode.CreateAlone());
+    nodes.start("n2", new StartMode.CreateAlone(false));
     assertAdvises("move its folders away", at("n1").join(learner));
     nodes.joinAgain("n2", "n1");
     assertAdvises("remove it first", at("n1").join(learner));

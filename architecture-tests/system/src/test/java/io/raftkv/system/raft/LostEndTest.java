@@ -171,7 +171,7 @@ final class LostEndTest {
   void singleNodeContinuesWithACopy() throws IOException {
     stop("n2", "n3", "n1");
     nodes.named("single");
-    nodes.start("single", new StartMode.CreateAlone());
+    nodes.start("single", new StartMode.CreateAlone(false));
     put("first");
     stop("single");
     Path copy = folder.resolve("copy");
@@ -188,9 +188,9 @@ final class LostEndTest {
   void nodeStoppedBeforeItsFirstEntryStartsAgain() throws IOException {
     stop("n2", "n3", "n1");
     nodes.named("single");
-    nodes.start("single", new StartMode.CreateAlone());
+    nodes.start("single", new StartMode.CreateAlone(false));
     stop("single");
-    nodes.start("single", new StartMode.CreateAlone());
+    nodes.start("single", new StartMode.CreateAlone(false));
     put("first");
     awaitAll(1);
   }

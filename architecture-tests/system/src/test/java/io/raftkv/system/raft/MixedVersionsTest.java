@@ -167,7 +167,7 @@ final class MixedVersionsTest {
     write("n1");
     TestNodes.await("the leader knows the version", () -> HELD_BACK.equals(writeNew("n1")));
     Command delete = new Command.Delete(Key.of("k"), Precondition.NONE);
-    Command fingerprinted = new Command.Idempotent(new RequestId("c", 1, 7), delete);
+    Command fingerprinted = new Command.Idempotent(new RequestId("c", 1, 7), delete, null);
     assertInstanceOf(
         AppendReply.Applied.class, append("n1", fingerprinted), "the format is in use");
     restart("n3", new FutureCodec());

@@ -22,7 +22,7 @@ final class RaftLogTest extends ReplicatedLogContract {
     if (network == null) {
       network = nodes.network("alone"); // outlives each group
     }
-    return nodes.create("alone", "", new StartMode.CreateAlone(), network);
+    return nodes.create("alone", "", new StartMode.CreateAlone(false), network);
   }
 
   @AfterEach

@@ -108,7 +108,7 @@ final class RatisWorkaroundsTest {
   void retryIsAppliedOnceDespiteElectionsAndRestarts() throws IOException {
     startAll();
     String leader = nodes.leader();
-    Command once = new Command.Idempotent(new RequestId("client", 1), put("k", 3));
+    Command once = new Command.Idempotent(new RequestId("client", 1), put("k", 3), null);
     Outcome first = applied(nodes.get(nodes.other(leader)).node(), once).outcomes().getFirst();
     assertEquals(first, applied(nodes.get(leader).node(), once).outcomes().getFirst());
     nodes.stop(leader);

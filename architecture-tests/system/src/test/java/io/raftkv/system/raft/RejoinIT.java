@@ -140,7 +140,7 @@ final class RejoinIT {
 
   /** Returns a snapshot with three keys, of a node that no longer exists. */
   private Path backup() throws IOException {
-    nodes.start("n1", new StartMode.CreateAlone());
+    nodes.start("n1", new StartMode.CreateAlone(false));
     var _ = write("n1", "a");
     var _ = write("n1", "b");
     var _ = write("n1", "c");
@@ -296,7 +296,7 @@ final class RejoinIT {
   private void recover(String name) throws IOException {
     nodes.stop(name);
     ToolRun.of("recover", "--force-new-cluster", nodes.data(name).toString()).assertSucceeded();
-    nodes.start(name, new StartMode.CreateAlone());
+    nodes.start(name, new StartMode.CreateAlone(false));
   }
 
   /** Leaves only n3 running. Its log has the key a, and has lost its last entry. */

@@ -143,7 +143,9 @@ final class TestNodes implements AutoCloseable {
   /** Makes the node report this preference from now on. */
   void prefers(String name, LeaderPreference preference) {
     conditions.put(
-        name, new NodeCondition(0, 0, 0, 0, 0, 0, 0, "", List.of(), List.of(), preference));
+        name,
+        new NodeCondition(
+            0, 0, 0, 0, 0, 0, 0, "", List.of(), List.of(), preference, 0, "", -1, null));
   }
 
   Path data(String name) {

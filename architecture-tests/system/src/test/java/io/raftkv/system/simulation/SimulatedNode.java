@@ -176,7 +176,9 @@ final class SimulatedNode {
                 null,
                 List::of,
                 new RaftMemory(() -> 64 << 20, 16 << 20, 64 << 20, 64 << 20, 24 << 20)),
-            () -> new NodeCondition(0, 0, 0, 0, 0, 0, 0, "", List.of(), List.of(), preference));
+            () ->
+                new NodeCondition(
+                    0, 0, 0, 0, 0, 0, 0, "", List.of(), List.of(), preference, 0, "", -1, null));
     GroupValues values = newValueLog();
     var store =
         new MemberSnapshots(

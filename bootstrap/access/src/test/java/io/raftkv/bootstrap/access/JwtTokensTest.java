@@ -62,7 +62,8 @@ final class JwtTokensTest {
         role,
         7,
         NOW_SECONDS * 1000,
-        (NOW_SECONDS + 3600) * 1000);
+        (NOW_SECONDS + 3600) * 1000,
+        false);
   }
 
   /** Returns claims with changes, as names and values in turn. An empty value removes a claim. */

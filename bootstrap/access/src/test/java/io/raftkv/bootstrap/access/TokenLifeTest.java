@@ -88,7 +88,7 @@ final class TokenLifeTest {
   }
 
   private static Tokens.Claims claims(Role role) {
-    return new Tokens.Claims(TOKEN, USER, "whoever", role, 3, START, START + HOUR);
+    return new Tokens.Claims(TOKEN, USER, "whoever", role, 3, START, START + HOUR, false);
   }
 
   private UserAuth access(Tokens verifier) {
@@ -305,7 +305,8 @@ final class TokenLifeTest {
         new User(USER, "admin", "newer", Role.ADMIN, Scope.ALL, false, false, 4, START, START);
     token =
         new JwtTokens(List.of("public"), Set.of("public"), _ -> newer, Duration.ofDays(1), clock)
-            .issue(new Tokens.Claims(TOKEN, USER, "admin", Role.ADMIN, 4, START, START + HOUR));
+            .issue(
+                new Tokens.Claims(TOKEN, USER, "admin", Role.ADMIN, 4, START, START + HOUR, false));
     UserAuth lagging = access(guessable("public"));
     assertInstanceOf(AuthReply.Rejected.class, reply(lagging));
     barrier = new CompletableFuture<>();

@@ -136,7 +136,8 @@ final class GuidanceTest {
                 nothing,
                 nothing,
                 question -> null,
-                Map.of()));
+                Map.of(),
+                () -> false));
     checkDescriptions(cli.commands());
   }
 

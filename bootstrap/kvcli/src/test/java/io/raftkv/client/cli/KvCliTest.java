@@ -317,7 +317,8 @@ final class KvCliTest {
                 new PrintStream(output, false, StandardCharsets.UTF_8),
                 new PrintStream(err, true, StandardCharsets.UTF_8),
                 question -> null,
-                Map.of()));
+                Map.of(),
+                () -> false));
     int code = cli.run("--server", "127.0.0.1:" + server.port(), "get", "k");
     assertEquals(1, cli.exitCodeAfterFlush(code, output));
     assertEquals(

@@ -44,7 +44,8 @@ final class QuickStartTest {
             new PrintStream(out, true, UTF_8),
             new PrintStream(err, true, UTF_8),
             _ -> null,
-            Map.of()));
+            Map.of(),
+            () -> false));
   }
 
   @ParameterizedTest

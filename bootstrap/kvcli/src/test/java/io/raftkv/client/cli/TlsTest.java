@@ -154,7 +154,8 @@ final class TlsTest {
             "RAFTKV_KEY", file("client.key"));
     PrintStream out = new PrintStream(new ByteArrayOutputStream(), true, US_ASCII);
     CliContext shell =
-        new CliContext(InputStream.nullInputStream(), out, out, ask -> null, environment);
+        new CliContext(
+            InputStream.nullInputStream(), out, out, ask -> null, environment, () -> false);
     assertTrue(shell.becomeShell());
     ShellLines lines = new KvCli(shell).shellLines();
     assertEquals(CliException.UNREACHABLE, lines.run("get k"));

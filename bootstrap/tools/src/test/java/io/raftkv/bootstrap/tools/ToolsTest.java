@@ -87,7 +87,8 @@ final class ToolsTest {
         new Command.Put(Key.of("c"), Value.EMPTY, 0, new Precondition.VersionIs(3)),
         new Command.Idempotent(
             new RequestId("client-1", 7),
-            new Command.Delete(Key.of("d"), new Precondition.Exists())));
+            new Command.Delete(Key.of("d"), new Precondition.Exists()),
+            null));
     log.close();
   }
 

@@ -15,6 +15,7 @@ import io.raftkv.adapters.grpc.etcd.fixture.ServedEtcd;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Alarm;
 import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.port.log.ReadBarrier;
 import io.raftkv.protocol.etcd.AlarmMember;
@@ -265,7 +266,23 @@ final class ServicesTest {
     Alarm disk = new Alarm("disk_full", "", 0);
     for (List<Alarm> alarms :
         List.of(List.of(disk), List.of(disk, new Alarm("store_full", "", 0)))) {
-      NodeCondition full = new NodeCondition(0, 0, 0, 0, 0, 0, 0, "", alarms, List.of());
+      NodeCondition full =
+          new NodeCondition(
+              0,
+              0,
+              0,
+              0,
+              0,
+              0,
+              0,
+              "",
+              alarms,
+              List.of(),
+              LeaderPreference.NEUTRAL,
+              0,
+              "",
+              -1,
+              null);
       served.cluster.members =
           List.of(
               new Cluster.Member(
@@ -279,7 +296,22 @@ final class ServicesTest {
 
   private void raise(String code) {
     served.condition =
-        new NodeCondition(0, 0, 0, 0, 0, 0, 0, "", List.of(new Alarm(code, "text", 0)), List.of());
+        new NodeCondition(
+            0,
+            0,
+            0,
+            0,
+            0,
+            0,
+            0,
+            "",
+            List.of(new Alarm(code, "text", 0)),
+            List.of(),
+            LeaderPreference.NEUTRAL,
+            0,
+            "",
+            -1,
+            null);
   }
 
   @Test

@@ -17,6 +17,7 @@ import io.raftkv.application.api.admin.NodeStatus;
 import io.raftkv.application.port.log.AppendReply;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,11 +40,45 @@ final class ClusterRoutesTest extends HttpTestCase {
   void allMembersAreShown() throws IOException {
     server.cluster.members =
         List.of(
-            new Member("n1", "node1:7000", true, "leader", "node1:8080", "1.1.0", 42, 41, 1, null),
             new Member(
-                "n2", "node2:7000", false, "follower", "node2:8080", "1.0.0", 7, 6, 36, "diverged"),
+                "n1",
+                "node1:7000",
+                true,
+                "leader",
+                "node1:8080",
+                "1.1.0",
+                42,
+                41,
+                1,
+                null,
+                null,
+                Map.of()),
             new Member(
-                "n3", "node3:7000", true, Member.UNREACHABLE, null, null, 3, 0, 42, "unreachable"));
+                "n2",
+                "node2:7000",
+                false,
+                "follower",
+                "node2:8080",
+                "1.0.0",
+                7,
+                6,
+                36,
+                "diverged",
+                null,
+                Map.of()),
+            new Member(
+                "n3",
+                "node3:7000",
+                true,
+                Member.UNREACHABLE,
+                null,
+                null,
+                3,
+                0,
+                42,
+                "unreachable",
+                null,
+                Map.of()));
     RawHttp.Response response = get("/cluster/nodes");
     assertEquals(200, response.status());
     assertEquals("application/json", response.header("Content-Type"));
@@ -74,7 +109,18 @@ final class ClusterRoutesTest extends HttpTestCase {
     server.cluster.members =
         List.of(
             new Member(
-                "n1", "", true, "leader", null, "1", 42, 41, 1, null, ServedStore.CONDITION));
+                "n1",
+                "",
+                true,
+                "leader",
+                null,
+                "1",
+                42,
+                41,
+                1,
+                null,
+                ServedStore.CONDITION,
+                Map.of()));
     server.condition = ServedStore.CONDITION;
     String nodes = get("/cluster/nodes").text();
     assertTrue(
@@ -92,7 +138,8 @@ final class ClusterRoutesTest extends HttpTestCase {
   void aPreferenceForTheLeadershipIsShown() throws IOException {
     var avoiding = ServedStore.CONDITION.with(LeaderPreference.AVOID);
     server.cluster.members =
-        List.of(new Member("n1", "", true, "leader", null, "1", 42, 41, 1, null, avoiding));
+        List.of(
+            new Member("n1", "", true, "leader", null, "1", 42, 41, 1, null, avoiding, Map.of()));
     assertTrue(get("/cluster/nodes").text().contains("\"leader_preference\":\"avoid\""));
   }
 
@@ -192,7 +239,7 @@ final class ClusterRoutesTest extends HttpTestCase {
   @Test
   void leaderIsShownByReadsRootAndReady() throws IOException {
     assertEquals(201, put("/keys/a", "1").status());
-    server.status = new NodeStatus("cluster", "follower", "node2:8080", null);
+    server.status = new NodeStatus("cluster", "follower", "node2:8080", null, null, null);
     RawHttp.Response read = get("/keys/a");
     assertEquals("follower", read.header("X-Raft-State"));
     assertEquals("node2:8080", read.header("X-Raft-Leader"));
@@ -217,7 +264,9 @@ final class ClusterRoutesTest extends HttpTestCase {
             "cluster",
             "candidate",
             null,
-            new NodeStatus.NotReady("no_leader", "no leader elected"));
+            null,
+            new NodeStatus.NotReady("no_leader", "no leader elected"),
+            null);
     read = get("/keys/a");
     assertEquals("candidate", read.header("X-Raft-State"));
     assertNull(read.header("X-Raft-Leader"));

@@ -62,7 +62,7 @@ final class ShardToolsTest {
               put("a", 0),
               put("m1", 0),
               put("z", 0),
-              step(new ShardCommand.Add(RANGE, Map.of("n2", "n2:1"))),
+              step(new ShardCommand.Add(RANGE, Map.of("n2", "n2:1"), false)),
               step(new ShardCommand.SetStage(1, Shard.Stage.FILLING, true)),
               step(new ShardCommand.Release(1, MOVE, RANGE)),
               step(new ShardCommand.SetStage(1, Shard.Stage.SERVING, false))));

@@ -46,15 +46,6 @@ public final class CliContext {
       PrintStream out,
       PrintStream err,
       PasswordSource.Prompt prompt,
-      Map<String, String> environment) {
-    this(in, out, err, prompt, environment, () -> false);
-  }
-
-  public CliContext(
-      InputStream in,
-      PrintStream out,
-      PrintStream err,
-      PasswordSource.Prompt prompt,
       Map<String, String> environment,
       BooleanSupplier terminal) {
     this.in = in;

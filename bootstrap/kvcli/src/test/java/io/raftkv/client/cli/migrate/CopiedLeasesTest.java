@@ -32,7 +32,12 @@ final class CopiedLeasesTest {
           signals,
           new StepProgress(
               new CliContext(
-                  new ByteArrayInputStream(new byte[0]), NOWHERE, NOWHERE, _ -> null, Map.of())));
+                  new ByteArrayInputStream(new byte[0]),
+                  NOWHERE,
+                  NOWHERE,
+                  _ -> null,
+                  Map.of(),
+                  () -> false)));
 
   CopiedLeasesTest() {
     from.leases.put(7L, 30L);

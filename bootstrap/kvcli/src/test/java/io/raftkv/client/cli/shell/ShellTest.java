@@ -140,7 +140,8 @@ final class ShellTest {
                 System.out,
                 System.err,
                 ask -> null,
-                Map.of("RAFTKV_SERVER", "127.0.0.1:" + port)));
+                Map.of("RAFTKV_SERVER", "127.0.0.1:" + port),
+                () -> false));
     List<Candidate> candidates = new ArrayList<>();
     new ShellCompleter(cli.context(), cli.commands())
         .complete(

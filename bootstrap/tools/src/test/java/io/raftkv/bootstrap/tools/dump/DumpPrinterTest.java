@@ -149,7 +149,7 @@ final class DumpPrinterTest {
 
   private static List<Command> commands() {
     AuthContext user = new AuthContext(new Actor(ID, new Credential.Certificate()), 1);
-    Command retried = new Command.Idempotent(new RequestId("client-1", 5), PUT);
+    Command retried = new Command.Idempotent(new RequestId("client-1", 5), PUT, null);
     List<Command> all = new ArrayList<>(keyCommands());
     all.addAll(transactions());
     all.addAll(

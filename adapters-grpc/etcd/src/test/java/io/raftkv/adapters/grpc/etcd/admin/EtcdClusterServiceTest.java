@@ -16,6 +16,7 @@ import io.raftkv.protocol.etcd.MemberPromoteRequest;
 import io.raftkv.protocol.etcd.MemberRemoveRequest;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -108,7 +109,8 @@ final class EtcdClusterServiceTest {
   }
 
   private static Cluster.Member voter(String id, String state) {
-    return new Cluster.Member(id, id + ":1", true, state, null, null, 0, 0, 0, null);
+    return new Cluster.Member(
+        id, id + ":1", true, state, null, null, 0, 0, 0, null, null, Map.of());
   }
 
   private void remove(String id) {

@@ -8,7 +8,9 @@ import io.grpc.stub.StreamObserver;
 import io.raftkv.adapters.grpc.etcd.fixture.ServedEtcd;
 import io.raftkv.adapters.grpc.server.CallMemory;
 import io.raftkv.adapters.grpc.server.CallOrigin;
+import io.raftkv.application.api.Arrival;
 import io.raftkv.application.api.auth.Credentials;
+import io.raftkv.application.fairness.ClientRequest;
 import io.raftkv.application.trace.RequestTrace;
 import io.raftkv.domain.access.Action;
 import java.net.InetAddress;
@@ -56,7 +58,12 @@ public class ScriptedClient<Q, R> extends ServerCallStreamObserver<R> {
             served.useCases.admissionControl(),
             Credentials.NONE,
             new CallOrigin(
-                InetAddress.getLoopbackAddress(), null, false, new RequestTrace("r", null, false)),
+                InetAddress.getLoopbackAddress(),
+                null,
+                new Arrival(!false, false, null),
+                new RequestTrace("r", null, false),
+                ClientRequest.untracked(0),
+                null),
             Action.READ_KEYS,
             "Watch",
             false,

@@ -23,6 +23,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -152,7 +153,10 @@ final class EtcdJsonTest {
   void oneTlsPortServesBothVersionsOfHttp() throws Exception {
     TestCa authority = TestCa.named("authority");
     SSLContext own = authority.context(authority.issue(CertificateSpec.server()));
-    try (ServedEtcd secured = new ServedEtcd(false, new ServerTls(() -> own, false, false));
+    try (ServedEtcd secured =
+            new ServedEtcd(
+                false,
+                new ServerTls(() -> own, false, false, List.of("TLSv1.3", "TLSv1.2"), List.of()));
         HttpClient secure =
             HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_2) // offers both in ALPN
@@ -172,10 +176,15 @@ final class EtcdJsonTest {
   void aPortThatAllowsPlainListsTheMembersWithTheSchemeOfTheCall() throws Exception {
     TestCa authority = TestCa.named("authority");
     SSLContext own = authority.context(authority.issue(CertificateSpec.server()));
-    try (ServedEtcd both = new ServedEtcd(false, new ServerTls(() -> own, false, true));
+    try (ServedEtcd both =
+            new ServedEtcd(
+                false,
+                new ServerTls(() -> own, false, true, List.of("TLSv1.3", "TLSv1.2"), List.of()));
         HttpClient any = HttpClient.newBuilder().sslContext(authority.context(null)).build()) {
       both.cluster.members =
-          List.of(new Cluster.Member("n1", "n1:7000", true, "leader", null, "1", 9, 9, 0, null));
+          List.of(
+              new Cluster.Member(
+                  "n1", "n1:7000", true, "leader", null, "1", 9, 9, 0, null, null, Map.of()));
       for (String scheme : List.of("https://", "http://")) {
         URI list =
             URI.create(

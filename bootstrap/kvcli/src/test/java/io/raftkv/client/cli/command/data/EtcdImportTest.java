@@ -226,7 +226,8 @@ final class EtcdImportTest {
         nowhere,
         nowhere,
         _ -> null,
-        Map.of("RAFTKV_SERVER", "127.0.0.1:" + server.port()));
+        Map.of("RAFTKV_SERVER", "127.0.0.1:" + server.port()),
+        () -> false);
   }
 
   @Test

@@ -60,7 +60,8 @@ final class ReadCommandsTest {
                   print,
                   print,
                   question -> null,
-                  environment));
+                  environment,
+                  () -> false));
       assertEquals(0, cli.run(arguments));
       return out.toByteArray();
     } finally {

@@ -27,7 +27,8 @@ final class EtcdSnapshotFuzzTest implements FuzzTarget<List<KeyState>> {
   private static final int PAGE_BYTES = 4096;
 
   private final CliContext cli =
-      new CliContext(InputStream.nullInputStream(), NOWHERE, NOWHERE, _ -> null, Map.of());
+      new CliContext(
+          InputStream.nullInputStream(), NOWHERE, NOWHERE, _ -> null, Map.of(), () -> false);
   private final Path file;
 
   EtcdSnapshotFuzzTest(@TempDir Path folder) {

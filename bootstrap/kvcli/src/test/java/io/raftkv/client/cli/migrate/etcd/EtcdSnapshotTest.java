@@ -39,7 +39,13 @@ final class EtcdSnapshotTest {
   private static final int HASH_BYTES = 32;
 
   private final CliContext cli =
-      new CliContext(new ByteArrayInputStream(new byte[0]), NOWHERE, NOWHERE, _ -> null, Map.of());
+      new CliContext(
+          new ByteArrayInputStream(new byte[0]),
+          NOWHERE,
+          NOWHERE,
+          _ -> null,
+          Map.of(),
+          () -> false);
 
   @TempDir private Path folder;
   private Path file;
