@@ -1,6 +1,5 @@
 package io.raftkv.application.api;
 
-import io.raftkv.domain.command.ClockCorrection;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import java.time.Duration;
@@ -75,10 +74,5 @@ public final class Deadlines {
   /** Returns whether the deadline of a stored key is over, by the cluster's clock. */
   public boolean isOver(long deadlineMillis) {
     return deadlineMillis != Command.NO_DEADLINE && deadlineMillis <= clusterClock.millis();
-  }
-
-  /** Returns a change that has a stored deadline in this node's time, which the leader expects. */
-  public Command.Change toLocal(Command.Change change) {
-    return ClockCorrection.between(clusterClock.millis(), clock.millis()).correct(change);
   }
 }

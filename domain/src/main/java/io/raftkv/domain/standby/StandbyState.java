@@ -64,11 +64,6 @@ public record StandbyState(
         : withPieces(Stream.concat(pieces.stream(), Stream.of(piece)).toList());
   }
 
-  /** Returns whether the standby has begun to take a record in pieces. */
-  public boolean isWithinRecord() {
-    return !pieces.isEmpty() || (position != null && position.isWithinRecord());
-  }
-
   /** Returns whether a standby at this revision counts other revisions than its primary. */
   public boolean hasOwnRevisions(long revision) {
     return position != null && (position.hasShards() || position.revision() != revision);

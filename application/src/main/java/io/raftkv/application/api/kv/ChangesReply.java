@@ -97,12 +97,9 @@ public sealed interface ChangesReply extends KvReply permits ChangesReply.Rows, 
       return new Row(position, written, deleted, expired, other, authorId, author, apiKey, label);
     }
 
-    /** Returns the row with the name of its author in place of the id. */
-    public Row named(Function<UUID, @Nullable String> names) {
-      return named(names, _ -> null);
-    }
-
-    /** Works as the method above, and also names the API key if the author has a name. */
+    /**
+     * Returns the row with the name of its author in place of the id, and with that of the API key.
+     */
     public Row named(
         Function<UUID, @Nullable String> names, Function<UUID, @Nullable String> apiKeys) {
       String name = authorId == null ? null : names.apply(authorId);

@@ -34,12 +34,10 @@ public sealed interface HistoryReply extends KvReply permits HistoryReply.Events
       this(events, hasMore, oldestRevision, storeRevision, null);
     }
 
-    /** Returns the events with the names of their authors in place of the ids. */
-    public Events named(Function<UUID, @Nullable String> names) {
-      return named(names, _ -> null);
-    }
-
-    /** Works as the method above, and also names the API keys of the authors that have a name. */
+    /**
+     * Returns the events with the names of their authors in place of the ids, and with those of the
+     * API keys.
+     */
     public Events named(
         Function<UUID, @Nullable String> names, Function<UUID, @Nullable String> apiKeys) {
       return new Events(
