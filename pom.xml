@@ -18,6 +18,9 @@
     <!-- Modules that are ready start in this order. Those with the longest chain of dependents come first. -->
     <module>domain</module>
     <module>application</module>
+    <module>application/shards</module>
+    <module>application/recovery</module>
+    <module>application/folders</module>
     <module>application/testkit</module>
     <module>application/time</module>
     <module>application/errno</module>
@@ -41,6 +44,7 @@
     <module>bootstrap/access</module>
     <module>bootstrap/config</module>
     <module>bootstrap/tools</module>
+    <module>bootstrap/etcd</module>
     <module>bootstrap</module>
     <module>bootstrap/member</module>
     <module>bootstrap/member/aws</module>
@@ -173,6 +177,9 @@
     <dependencies>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-domain</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-application</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-shards</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-recovery</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-folders</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-history</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-storage</artifactId><version>${project.version}</version></dependency>
@@ -198,6 +205,7 @@
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bootstrap-access</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bootstrap-config</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bootstrap-tools</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bootstrap-etcd</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-member</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-member-aws</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-benchmarks</artifactId><version>${project.version}</version></dependency>

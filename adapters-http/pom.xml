@@ -15,6 +15,7 @@
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-formats</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-time</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-application</artifactId></dependency>
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-folders</artifactId></dependency>
     <dependency><groupId>io.undertow</groupId><artifactId>undertow-core</artifactId></dependency>
     <!-- Undertow needs this library for CIDR blocks. Its version is managed here. -->
     <dependency><groupId>io.smallrye.common</groupId><artifactId>smallrye-common-net</artifactId></dependency>

@@ -21,6 +21,9 @@
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bootstrap-access</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bootstrap-config</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bootstrap-tools</artifactId></dependency>
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bootstrap-etcd</artifactId></dependency>
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-shards</artifactId></dependency>
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-recovery</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-storage</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-backup</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-http</artifactId></dependency>

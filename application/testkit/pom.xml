@@ -18,6 +18,10 @@
     <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-core</artifactId><optional>true</optional></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>compile</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-params</artifactId><scope>compile</scope></dependency>
+    <!-- Its own tests run the core together with these modules, on the fakes. -->
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-shards</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-recovery</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-folders</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -29,6 +33,14 @@
           <!-- It shows the use cases to tests, whose modules are given access by add-exports. -->
           <compilerArgs combine.children="append"><arg>-Xlint:-exports</arg></compilerArgs>
         </configuration>
+        <executions>
+          <execution><id>default-testCompile</id><configuration><useModulePath>false</useModulePath></configuration></execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration><useModulePath>false</useModulePath></configuration>
       </plugin>
     </plugins>
   </build>

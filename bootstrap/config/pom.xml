@@ -31,7 +31,7 @@
   <build>
     <plugins>
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId></plugin>
-      <!-- The tests play a discovery service, and shake hands as the peers' port does. -->
+      <!-- The tests shake hands as the peers' port does. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
@@ -40,8 +40,6 @@
             <id>default-testCompile</id>
             <configuration>
               <compilerArgs combine.children="append">
-                <arg>--add-modules</arg><arg>jdk.httpserver</arg>
-                <arg>--add-reads</arg><arg>io.raftkv.bootstrap.config=jdk.httpserver</arg>
                 <arg>--add-exports</arg><arg>io.raftkv.adapters.raft/io.raftkv.adapters.raft.rpc=io.raftkv.bootstrap.config</arg>
               </compilerArgs>
             </configuration>
@@ -53,7 +51,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <argLine>
-            @{coverage.jvm} ${brief.jvm} ${mocks.jvm} --add-modules jdk.httpserver --add-reads io.raftkv.bootstrap.config=jdk.httpserver
+            @{coverage.jvm} ${brief.jvm} ${mocks.jvm}
             --add-exports io.raftkv.adapters.raft/io.raftkv.adapters.raft.rpc=io.raftkv.bootstrap.config
           </argLine>
         </configuration>

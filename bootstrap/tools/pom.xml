@@ -13,14 +13,12 @@
   <properties><tests.parallelism>${concurrent.classes}</tests.parallelism></properties>
 
   <dependencies>
-    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bootstrap-access</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bootstrap-config</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-backup</artifactId></dependency>
-    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-grpc-etcd</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-raft</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-storage</artifactId></dependency>
-    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bolt</artifactId></dependency>
-    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-protocol-etcd</artifactId></dependency>
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-folders</artifactId></dependency>
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-recovery</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-terminal</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>

@@ -5,6 +5,7 @@ module io.raftkv.adapters.http {
   requires transitive io.raftkv.application;
   requires com.fasterxml.jackson.core;
   requires com.fasterxml.jackson.databind;
+  requires io.raftkv.folders;
   requires io.raftkv.formats;
   requires io.raftkv.time;
   requires io.smallrye.common.net;

@@ -1,5 +1,6 @@
 /**
- * The use cases, the ports through which adapters call them, and the ports that the use cases call.
+ * The core: the use cases of one group, the ports through which adapters call them, and the ports
+ * that the use cases call. It knows nothing of the modules for shards, recovery and folders.
  */
 @SuppressWarnings("module") // the modules named in exports are built after this one
 @org.jspecify.annotations.NullMarked
@@ -35,89 +36,57 @@ module io.raftkv.application {
   exports io.raftkv.application.problem;
   exports io.raftkv.application.shard.rpc;
 
-  // The use cases and their parts, for the adapters and for the modules that assemble them.
+  // The use cases and their parts, for the modules that extend or assemble them.
   exports io.raftkv.application.access to
       io.raftkv.bootstrap,
+      io.raftkv.shards,
       io.raftkv.testkit;
   exports io.raftkv.application.account to
       io.raftkv.bootstrap,
       io.raftkv.testkit;
-  exports io.raftkv.application.archive to
-      io.raftkv.bootstrap,
-      io.raftkv.bootstrap.tools,
-      io.raftkv.testkit;
-  exports io.raftkv.application.backup to
-      io.raftkv.bootstrap,
-      io.raftkv.bootstrap.tools,
-      io.raftkv.testkit;
   exports io.raftkv.application.cluster to
       io.raftkv.bootstrap,
-      io.raftkv.testkit;
-  exports io.raftkv.application.folder to
-      io.raftkv.adapters.http,
       io.raftkv.bootstrap.tools,
-      io.raftkv.testkit;
+      io.raftkv.recovery,
+      io.raftkv.shards;
   exports io.raftkv.application.group to
       io.raftkv.bootstrap,
+      io.raftkv.recovery,
+      io.raftkv.shards,
       io.raftkv.testkit;
   exports io.raftkv.application.health to
       io.raftkv.bootstrap,
       io.raftkv.bootstrap.config,
-      io.raftkv.bootstrap.tools;
+      io.raftkv.bootstrap.tools,
+      io.raftkv.recovery;
   exports io.raftkv.application.lease to
       io.raftkv.bootstrap,
+      io.raftkv.shards,
       io.raftkv.testkit;
   exports io.raftkv.application.lock to
-      io.raftkv.testkit;
+      io.raftkv.folders;
   exports io.raftkv.application.log to
       io.raftkv.benchmarks,
       io.raftkv.bootstrap,
-      io.raftkv.testkit;
-  exports io.raftkv.application.namespace to
+      io.raftkv.recovery,
+      io.raftkv.shards,
       io.raftkv.testkit;
   exports io.raftkv.application.node to
-      io.raftkv.bootstrap;
-  exports io.raftkv.application.shard to
       io.raftkv.bootstrap,
-      io.raftkv.testkit;
-  exports io.raftkv.application.shard.backup to
-      io.raftkv.bootstrap,
-      io.raftkv.testkit;
-  exports io.raftkv.application.shard.control to
-      io.raftkv.bootstrap,
-      io.raftkv.testkit;
-  exports io.raftkv.application.shard.host to
-      io.raftkv.bootstrap;
-  exports io.raftkv.application.shard.placement to
-      io.raftkv.bootstrap,
-      io.raftkv.testkit;
-  exports io.raftkv.application.shard.routing to
-      io.raftkv.bootstrap,
-      io.raftkv.testkit;
-  exports io.raftkv.application.shard.transfer to
-      io.raftkv.testkit;
-  exports io.raftkv.application.shard.txn to
-      io.raftkv.bootstrap,
-      io.raftkv.testkit;
-  exports io.raftkv.application.shard.watch to
-      io.raftkv.bootstrap,
-      io.raftkv.testkit;
+      io.raftkv.shards;
   exports io.raftkv.application.standalone to
-      io.raftkv.bootstrap,
-      io.raftkv.testkit;
-  exports io.raftkv.application.standby to
       io.raftkv.bootstrap,
       io.raftkv.testkit;
   exports io.raftkv.application.store to
       io.raftkv.benchmarks,
       io.raftkv.bootstrap,
+      io.raftkv.shards,
       io.raftkv.testkit;
   exports io.raftkv.application.txn to
-      io.raftkv.bootstrap.tools;
-  exports io.raftkv.application.undo to
-      io.raftkv.adapters.http,
-      io.raftkv.testkit;
+      io.raftkv.bootstrap.etcd,
+      io.raftkv.shards;
   exports io.raftkv.application.watch to
       io.raftkv.bootstrap,
+      io.raftkv.shards,
       io.raftkv.testkit;
 }

@@ -11,7 +11,10 @@ module io.raftkv.bootstrap {
   requires io.raftkv.adapters.storage;
   requires io.raftkv.bootstrap.access;
   requires io.raftkv.bootstrap.config;
+  requires io.raftkv.bootstrap.etcd;
   requires io.raftkv.bootstrap.tools;
+  requires io.raftkv.recovery;
+  requires io.raftkv.shards;
   requires HdrHistogram;
   requires com.fasterxml.jackson.databind;
   requires dagger;

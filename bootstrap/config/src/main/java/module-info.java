@@ -15,7 +15,6 @@ module io.raftkv.bootstrap.config {
   requires io.raftkv.errno;
   requires transitive io.raftkv.time;
   requires transitive io.raftkv.trust;
-  requires java.naming;
   requires jdk.management;
   requires nl.altindag.ssl;
   requires org.apache.logging.log4j;
@@ -25,7 +24,6 @@ module io.raftkv.bootstrap.config {
   requires static transitive org.jspecify;
 
   exports io.raftkv.bootstrap.config;
-  exports io.raftkv.bootstrap.etcd;
   exports io.raftkv.bootstrap.http;
   exports io.raftkv.bootstrap.problem;
   exports io.raftkv.bootstrap.tls;

@@ -1,23 +1,26 @@
 /** The offline tools, and the doctor, which checks what a server needs. */
 @org.jspecify.annotations.NullMarked
+@SuppressWarnings("module") // io.raftkv.bootstrap.etcd is compiled after this module
 module io.raftkv.bootstrap.tools {
   requires HdrHistogram;
   requires com.fasterxml.jackson.core;
   requires info.picocli;
-  requires io.raftkv.adapters.grpc.etcd;
   requires io.raftkv.adapters.raft;
   requires io.raftkv.adapters.storage;
-  requires io.raftkv.bolt;
-  requires io.raftkv.bootstrap.access;
   requires transitive io.raftkv.bootstrap.config;
-  requires io.raftkv.protocol.etcd;
-  requires io.raftkv.terminal;
-  requires java.net.http;
+  requires io.raftkv.folders;
+  requires io.raftkv.recovery;
+  requires transitive io.raftkv.terminal;
   requires jdk.management;
   requires static transitive org.jspecify;
 
   exports io.raftkv.bootstrap.tools;
   exports io.raftkv.bootstrap.tools.server;
+  exports io.raftkv.bootstrap.tools.context;
+  exports io.raftkv.bootstrap.tools.folder to
+      io.raftkv.bootstrap.etcd;
+  exports io.raftkv.bootstrap.tools.text to
+      io.raftkv.bootstrap.etcd;
 
   // picocli reads and sets the fields of commands.
   opens io.raftkv.bootstrap.tools to
@@ -25,8 +28,6 @@ module io.raftkv.bootstrap.tools {
   opens io.raftkv.bootstrap.tools.backup to
       info.picocli;
   opens io.raftkv.bootstrap.tools.context to
-      info.picocli;
-  opens io.raftkv.bootstrap.tools.convert to
       info.picocli;
   opens io.raftkv.bootstrap.tools.dump to
       info.picocli;

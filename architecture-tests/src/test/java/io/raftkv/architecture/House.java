@@ -26,7 +26,7 @@ final class House {
       List.of(
           "domain",
           "application",
-          "adapters-storage",
+          "application/shards", "application/recovery", "application/folders", "adapters-storage",
           "adapters-storage/backup",
           "bootstrap/bolt",
           "adapters-storage/keys",
@@ -44,7 +44,7 @@ final class House {
           "bootstrap/access",
           "bootstrap/config",
           "bootstrap/terminal",
-          "bootstrap/tools",
+          "bootstrap/tools", "bootstrap/etcd",
           "application/trust",
           "bootstrap/embedded",
           "bootstrap/member",

@@ -26,11 +26,11 @@ final class ModulesTest {
       Map.ofEntries(
           Map.entry("domain", Set.of()),
           Map.entry("application", Set.of("domain")),
-          Map.entry("adapters.storage", Set.of("application", "errno")),
+          Map.entry("shards", Set.of("application")), Map.entry("recovery", Set.of("application")), Map.entry("folders", Set.of("application")), Map.entry("adapters.storage", Set.of("application", "errno")),
           Map.entry("adapters.backup", Set.of("application", "trust")),
           Map.entry("adapters.keys", Set.of("application", "trust")),
           Map.entry("adapters.raft", Set.of("application", "errno", "ratis")),
-          Map.entry("adapters.http", Set.of("application", "formats", "time")),
+          Map.entry("adapters.http", Set.of("application", "folders", "formats", "time")),
           Map.entry("adapters.grpc", Set.of("application", "protocol")),
           Map.entry("adapters.grpc.etcd", Set.of("application", "adapters.grpc", "protocol.etcd")),
           Map.entry("protocol", Set.of()),
@@ -68,16 +68,7 @@ final class ModulesTest {
                   "time",
                   "trust")),
           Map.entry(
-              "bootstrap.tools",
-              Set.of(
-                  "adapters.grpc.etcd",
-                  "adapters.raft",
-                  "adapters.storage",
-                  "bolt",
-                  "bootstrap.access",
-                  "bootstrap.config",
-                  "protocol.etcd",
-                  "terminal")),
+              "bootstrap.tools", Set.of("adapters.raft", "adapters.storage", "bootstrap.config", "folders", "recovery", "terminal")), Map.entry("bootstrap.etcd", Set.of("adapters.grpc.etcd", "adapters.raft", "adapters.storage", "bolt", "bootstrap.access", "bootstrap.tools", "protocol.etcd")),
           Map.entry(
               "bootstrap",
               Set.of(
@@ -91,8 +82,7 @@ final class ModulesTest {
                   "adapters.grpc.etcd",
                   "bootstrap.access",
                   "bootstrap.config",
-                  "bootstrap.tools",
-                  "client")),
+                  "bootstrap.etcd", "bootstrap.tools", "client", "recovery", "shards")),
           Map.entry(
               "benchmarks",
               Set.of("application", "adapters.storage", "bootstrap", "client", "protocol.etcd")));

@@ -284,6 +284,7 @@ final class WallsTest {
         CLASSES.that(
             resideOutsideOfPackages(
                 "io.raftkv.bootstrap.tools..", // programs with a heap of their own
+"io.raftkv.bootstrap.etcd.convert..",
                 "io.raftkv.adapters.storage.offline..",
                 "io.raftkv.client..",
                 "io.raftkv.benchmarks..",
@@ -341,9 +342,9 @@ final class WallsTest {
   void oneClassCreatesEachPartOfANode() {
     for (String part :
         List.of(
-            "shard.host.ReplicaHost", "access.UserAuth", "node.NodeTasks", "cluster.WriteGate")) {
+            "application.shard.host.ReplicaHost", "application.access.UserAuth", "application.cluster.WriteGate", "bootstrap.core.NodeTasks")) {
       List<String> creators =
-          CLASSES.get("io.raftkv.application." + part).getConstructorCallsToSelf().stream()
+          CLASSES.get("io.raftkv." + part).getConstructorCallsToSelf().stream()
               .map(call -> call.getOriginOwner().getPackageName())
               .filter(name -> !name.startsWith("io.raftkv.testkit"))
               .toList();
@@ -404,7 +405,7 @@ final class WallsTest {
     methods()
         .that()
         .areDeclaredInClassesThat()
-        .resideInAnyPackage("io.raftkv.application.port..", "io.raftkv.application.api..")
+        .resideInAnyPackage("io.raftkv.application..port..", "io.raftkv.application.api..")
         .should()
         .notDeclareThrowableOfType(Exception.class)
         .andShould()
@@ -442,7 +443,7 @@ final class WallsTest {
             "io.raftkv.bootstrap.access.BcryptPasswords",
             "io.raftkv.bootstrap.http.NodeRequest", // ends with its request
             "io.raftkv.bootstrap.debug.FileJob", // end with their files
-            "io.raftkv.bootstrap.TcpGateway", // end with their connections
+            "io.raftkv.bootstrap.etcd.TcpGateway", // end with their connections
             "io.raftkv.bootstrap.health.G1Sizer", // ends with its marking
             "io.raftkv.bootstrap.logging.QueuedAppender", // lasts as long as the process
             "io.raftkv.bootstrap.Main",

@@ -4,10 +4,10 @@ import io.raftkv.adapters.backup.AwsCaBundle;
 import io.raftkv.application.api.auth.Credentials;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.etcd.convert.EtcdCommands;
 import io.raftkv.bootstrap.logging.LogSetup;
 import io.raftkv.bootstrap.node.Node;
 import io.raftkv.bootstrap.tools.Tools;
-import io.raftkv.bootstrap.tools.convert.EtcdCommands;
 import io.raftkv.bootstrap.wiring.NodeComponent;
 
 /** The entry point of the offline tools, which {@code bin/raftkv} starts. */

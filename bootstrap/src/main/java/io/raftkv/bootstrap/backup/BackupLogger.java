@@ -1,7 +1,7 @@
 package io.raftkv.bootstrap.backup;
 
 import io.raftkv.application.backup.BackupName;
-import io.raftkv.application.port.backup.BackupObserver;
+import io.raftkv.application.backup.port.BackupObserver;
 import io.raftkv.bootstrap.metrics.BackupMeters;
 import io.raftkv.bootstrap.problem.IoReason;
 import io.raftkv.time.GoDuration;

@@ -1,10 +1,10 @@
 package io.raftkv.bootstrap.core;
 
 import io.raftkv.application.backup.RetentionPolicy;
-import io.raftkv.application.port.backup.BackupFormat;
-import io.raftkv.application.port.backup.BackupObserver;
+import io.raftkv.application.backup.port.BackupFormat;
+import io.raftkv.application.backup.port.BackupObserver;
+import io.raftkv.application.backup.port.Encryptor;
 import io.raftkv.application.port.backup.BackupStore;
-import io.raftkv.application.port.backup.Encryptor;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

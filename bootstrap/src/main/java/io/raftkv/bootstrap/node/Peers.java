@@ -13,6 +13,7 @@ import io.raftkv.application.shard.rpc.ShardTransport;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.HeapBudget;
 import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.etcd.EtcdPeerWait;
 import io.raftkv.bootstrap.join.PeerJoins;
 import io.raftkv.bootstrap.limits.ConnectionMonitor;
 import io.raftkv.bootstrap.tls.CallerAddresses;

@@ -2,7 +2,7 @@ package io.raftkv.bootstrap.standby;
 
 import io.raftkv.application.api.admin.ChangeLog;
 import io.raftkv.application.api.admin.SiteReport;
-import io.raftkv.application.port.changelog.ChangeSource;
+import io.raftkv.application.backup.port.ChangeSource;
 import io.raftkv.domain.changelog.ChangePosition;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;

@@ -1,3 +1,3 @@
-/** The ports for the format and the storage of backups. */
+/** The ports for the storage of backups, and for the state that they hold. */
 @org.jspecify.annotations.NullMarked
 package io.raftkv.application.port.backup;

@@ -1,2 +1,2 @@
-/** The ports through which the change log leaves a store, and reaches a standby. */
+/** The port through which the change log leaves a store. */
 package io.raftkv.application.port.changelog;

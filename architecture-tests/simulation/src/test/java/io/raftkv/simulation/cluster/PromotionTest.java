@@ -17,7 +17,7 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.admin.ChangeLog;
 import io.raftkv.application.api.admin.Standby;
-import io.raftkv.application.port.changelog.ChangeSource;
+import io.raftkv.application.backup.port.ChangeSource;
 import io.raftkv.domain.changelog.ChangeBatch;
 import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.command.Command;

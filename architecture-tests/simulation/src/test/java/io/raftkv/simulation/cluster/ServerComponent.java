@@ -15,7 +15,6 @@ import io.raftkv.application.api.auth.Roles;
 import io.raftkv.application.clock.StoreClock;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.node.ErasureState;
-import io.raftkv.application.node.NodeTasks;
 import io.raftkv.application.port.ServerLog;
 import io.raftkv.application.port.auth.AuditLog;
 import io.raftkv.application.port.auth.AuthObserver;
@@ -31,6 +30,7 @@ import io.raftkv.bootstrap.core.CoreModule;
 import io.raftkv.bootstrap.core.GroupAdapters;
 import io.raftkv.bootstrap.core.NodeObserver;
 import io.raftkv.bootstrap.core.NodeOptions;
+import io.raftkv.bootstrap.core.NodeTasks;
 import io.raftkv.simulation.engine.SimulatedProcess;
 import jakarta.inject.Singleton;
 

@@ -1,7 +1,7 @@
 package io.raftkv.simulation.cluster;
 
 import io.raftkv.application.api.admin.Standby;
-import io.raftkv.application.port.changelog.ChangeSource;
+import io.raftkv.application.backup.port.ChangeSource;
 import io.raftkv.bootstrap.core.BackupPorts;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;

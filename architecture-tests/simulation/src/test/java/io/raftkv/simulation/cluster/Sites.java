@@ -10,7 +10,7 @@ import io.raftkv.application.api.admin.Standby;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.api.kv.ReadReply;
-import io.raftkv.application.port.changelog.ChangeSource;
+import io.raftkv.application.backup.port.ChangeSource;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.LogEntry;

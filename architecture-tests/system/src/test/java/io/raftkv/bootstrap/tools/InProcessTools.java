@@ -1,7 +1,7 @@
 package io.raftkv.bootstrap.tools;
 
+import io.raftkv.bootstrap.etcd.convert.EtcdCommands;
 import io.raftkv.bootstrap.tools.context.ToolContext;
-import io.raftkv.bootstrap.tools.convert.EtcdCommands;
 import io.raftkv.terminal.Terminals;
 import java.io.InputStream;
 import java.io.PrintStream;

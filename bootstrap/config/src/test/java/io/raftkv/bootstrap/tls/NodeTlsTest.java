@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.tls;
 
+import io.raftkv.testkit.tls.Handshake;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertSame;

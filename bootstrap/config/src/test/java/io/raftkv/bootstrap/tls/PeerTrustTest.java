@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.tls;
 
+import io.raftkv.testkit.tls.EngineHandshake;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;

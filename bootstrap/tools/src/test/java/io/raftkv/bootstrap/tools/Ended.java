@@ -1,13 +1,13 @@
 package io.raftkv.bootstrap.tools;
 
 import io.raftkv.bootstrap.tools.context.ToolContext;
-import io.raftkv.bootstrap.tools.convert.EtcdCommands;
 import io.raftkv.bootstrap.tools.server.LocalServer;
 import io.raftkv.terminal.Terminals;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +55,7 @@ record Ended(int code, String out, String err) {
                 new PrintStream(err, true, StandardCharsets.UTF_8),
                 NO_TERMINAL),
             (_, _) -> NO_SERVER,
-            EtcdCommands::of);
+            _ -> List.of());
     int code = tools.run(arguments);
     return new Ended(
         code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));

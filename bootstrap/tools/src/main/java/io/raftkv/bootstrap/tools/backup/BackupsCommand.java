@@ -1,7 +1,7 @@
 package io.raftkv.bootstrap.tools.backup;
 
 import io.raftkv.application.backup.BackupName;
-import io.raftkv.application.port.backup.BackupFormat.Encryption;
+import io.raftkv.application.backup.port.BackupFormat.Encryption;
 import io.raftkv.application.port.backup.BackupStore;
 import io.raftkv.bootstrap.tools.context.KeyOptions;
 import io.raftkv.bootstrap.tools.context.ToolContext;

@@ -11,7 +11,7 @@ import io.raftkv.adapters.storage.offline.restore.Restorer;
 import io.raftkv.adapters.storage.offline.restore.ShardRestorer;
 import io.raftkv.application.archive.Archive;
 import io.raftkv.application.archive.Replay;
-import io.raftkv.application.backup.StoreIdentity;
+import io.raftkv.application.cluster.StoreIdentity;
 import io.raftkv.bootstrap.tools.backup.BackupOptions.Backup;
 import io.raftkv.bootstrap.tools.context.KeyOptions;
 import io.raftkv.bootstrap.tools.context.TerminalProgress;

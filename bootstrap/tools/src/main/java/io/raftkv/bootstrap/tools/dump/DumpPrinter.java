@@ -2,7 +2,7 @@ package io.raftkv.bootstrap.tools.dump;
 
 import io.raftkv.adapters.storage.offline.SnapshotSummary;
 import io.raftkv.adapters.storage.offline.inspect.DumpSink;
-import io.raftkv.application.backup.StoreIdentity;
+import io.raftkv.application.cluster.StoreIdentity;
 import io.raftkv.bootstrap.tools.context.ToolException;
 import io.raftkv.bootstrap.tools.text.Quoted;
 import io.raftkv.domain.access.AccessChange;

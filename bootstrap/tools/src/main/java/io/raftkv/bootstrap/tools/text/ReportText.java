@@ -2,7 +2,7 @@ package io.raftkv.bootstrap.tools.text;
 
 import io.raftkv.adapters.storage.offline.inspect.FileReport;
 import io.raftkv.adapters.storage.offline.inspect.FolderReport;
-import io.raftkv.application.backup.StoreIdentity;
+import io.raftkv.application.cluster.StoreIdentity;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
