@@ -80,6 +80,7 @@ module io.raftkv.application {
   exports io.raftkv.application.store to
       io.raftkv.benchmarks,
       io.raftkv.bootstrap,
+      io.raftkv.recovery,
       io.raftkv.shards,
       io.raftkv.testkit;
   exports io.raftkv.application.txn to

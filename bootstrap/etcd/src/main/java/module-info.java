@@ -11,6 +11,7 @@ module io.raftkv.bootstrap.etcd {
   requires io.raftkv.bootstrap.access;
   requires io.raftkv.bootstrap.tools;
   requires io.raftkv.protocol.etcd;
+  requires io.raftkv.terminal;
   requires java.naming;
   requires java.net.http;
   requires org.apache.logging.log4j;

@@ -1,6 +1,6 @@
 /** The offline tools, and the doctor, which checks what a server needs. */
 @org.jspecify.annotations.NullMarked
-@SuppressWarnings("module") // io.raftkv.bootstrap.etcd is compiled after this module
+@SuppressWarnings("module") // the modules named in exports are built after this one
 module io.raftkv.bootstrap.tools {
   requires HdrHistogram;
   requires com.fasterxml.jackson.core;
@@ -10,13 +10,16 @@ module io.raftkv.bootstrap.tools {
   requires transitive io.raftkv.bootstrap.config;
   requires io.raftkv.folders;
   requires io.raftkv.recovery;
-  requires transitive io.raftkv.terminal;
+  requires io.raftkv.terminal;
   requires jdk.management;
   requires static transitive org.jspecify;
 
-  exports io.raftkv.bootstrap.tools;
+  exports io.raftkv.bootstrap.tools to
+      io.raftkv.bootstrap;
   exports io.raftkv.bootstrap.tools.server;
-  exports io.raftkv.bootstrap.tools.context;
+  exports io.raftkv.bootstrap.tools.context to
+      io.raftkv.bootstrap,
+      io.raftkv.bootstrap.etcd;
   exports io.raftkv.bootstrap.tools.folder to
       io.raftkv.bootstrap.etcd;
   exports io.raftkv.bootstrap.tools.text to
