@@ -26,7 +26,10 @@ final class ModulesTest {
       Map.ofEntries(
           Map.entry("domain", Set.of()),
           Map.entry("application", Set.of("domain")),
-          Map.entry("shards", Set.of("application")), Map.entry("recovery", Set.of("application")), Map.entry("folders", Set.of("application")), Map.entry("adapters.storage", Set.of("application", "errno")),
+          Map.entry("shards", Set.of("application")),
+          Map.entry("recovery", Set.of("application")),
+          Map.entry("folders", Set.of("application")),
+          Map.entry("adapters.storage", Set.of("application", "errno")),
           Map.entry("adapters.backup", Set.of("application", "trust")),
           Map.entry("adapters.keys", Set.of("application", "trust")),
           Map.entry("adapters.raft", Set.of("application", "errno", "ratis")),
@@ -68,7 +71,24 @@ final class ModulesTest {
                   "time",
                   "trust")),
           Map.entry(
-              "bootstrap.tools", Set.of("adapters.raft", "adapters.storage", "bootstrap.config", "folders", "recovery", "terminal")), Map.entry("bootstrap.etcd", Set.of("adapters.grpc.etcd", "adapters.raft", "adapters.storage", "bolt", "bootstrap.access", "bootstrap.tools", "protocol.etcd")),
+              "bootstrap.tools",
+              Set.of(
+                  "adapters.raft",
+                  "adapters.storage",
+                  "bootstrap.config",
+                  "folders",
+                  "recovery",
+                  "terminal")),
+          Map.entry(
+              "bootstrap.etcd",
+              Set.of(
+                  "adapters.grpc.etcd",
+                  "adapters.raft",
+                  "adapters.storage",
+                  "bolt",
+                  "bootstrap.access",
+                  "bootstrap.tools",
+                  "protocol.etcd")),
           Map.entry(
               "bootstrap",
               Set.of(
@@ -82,7 +102,11 @@ final class ModulesTest {
                   "adapters.grpc.etcd",
                   "bootstrap.access",
                   "bootstrap.config",
-                  "bootstrap.etcd", "bootstrap.tools", "client", "recovery", "shards")),
+                  "bootstrap.etcd",
+                  "bootstrap.tools",
+                  "client",
+                  "recovery",
+                  "shards")),
           Map.entry(
               "benchmarks",
               Set.of("application", "adapters.storage", "bootstrap", "client", "protocol.etcd")));

@@ -284,7 +284,7 @@ final class WallsTest {
         CLASSES.that(
             resideOutsideOfPackages(
                 "io.raftkv.bootstrap.tools..", // programs with a heap of their own
-"io.raftkv.bootstrap.etcd.convert..",
+                "io.raftkv.bootstrap.etcd.convert..",
                 "io.raftkv.adapters.storage.offline..",
                 "io.raftkv.client..",
                 "io.raftkv.benchmarks..",
@@ -342,7 +342,10 @@ final class WallsTest {
   void oneClassCreatesEachPartOfANode() {
     for (String part :
         List.of(
-            "application.shard.host.ReplicaHost", "application.access.UserAuth", "application.cluster.WriteGate", "bootstrap.core.NodeTasks")) {
+            "application.shard.host.ReplicaHost",
+            "application.access.UserAuth",
+            "application.cluster.WriteGate",
+            "bootstrap.core.NodeTasks")) {
       List<String> creators =
           CLASSES.get("io.raftkv." + part).getConstructorCallsToSelf().stream()
               .map(call -> call.getOriginOwner().getPackageName())

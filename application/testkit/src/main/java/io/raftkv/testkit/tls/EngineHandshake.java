@@ -30,7 +30,8 @@ public final class EngineHandshake {
    * @param checksHost whether the client asks for a check of the host name
    * @throws SSLException if either side refuses the other
    */
-  public static void between(SSLContext serverSide, SSLContext clientSide, String host, boolean checksHost)
+  public static void between(
+      SSLContext serverSide, SSLContext clientSide, String host, boolean checksHost)
       throws SSLException {
     between(serverSide, clientSide, host, checksHost, null);
   }

@@ -45,6 +45,7 @@ final class ClusterAccessIT {
   private static final String API_KEY = "X-API-Key";
 
   @RegisterExtension static final Clusters CLUSTERS = new Clusters();
+  @RegisterExtension final Clusters ofOneTest = new Clusters();
   @TempDir static Path folder;
   private static ClusterTls tls;
   private static ClusterProcesses cluster;
@@ -134,6 +135,23 @@ final class ClusterAccessIT {
     String token = response.json().text("token");
     secrets.add(token);
     return token;
+  }
+
+  @Test
+  void aNewClusterServesLoginsAndLeasesWithTwoOfThreeMembers() throws IOException {
+    ClusterProcesses fresh =
+        ofOneTest.open(new Loopback(), "--config=" + settings(CLUSTER_TOKEN, JWT_SECRET));
+    List<ClusterNode> started = List.of(fresh.add(), fresh.add());
+    fresh.add();
+    for (ClusterNode node : started) {
+      node.identify(API_KEY, ADMIN_KEY);
+      fresh.startAmong(node, fresh.nodes());
+    }
+    fresh.awaitReady(started);
+    addUser(started.getFirst(), "early", "write");
+    NodeClient user = as(started.getLast(), login(started.getLast(), "early"));
+    String lease = expect(201, user.post("/leases", "{\"ttl\":\"1h\"}")).json().text("id");
+    expect(200, user.post("/leases/" + lease + "/renew", ""));
   }
 
   private static String addKey(ClusterNode node, String token) throws IOException {

@@ -1,10 +1,10 @@
 package io.raftkv.bootstrap.tls;
 
-import io.raftkv.testkit.tls.EngineHandshake;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.testkit.tls.EngineHandshake;
 import io.raftkv.trust.CaTrust;
 import io.raftkv.trust.PemText;
 import java.math.BigInteger;

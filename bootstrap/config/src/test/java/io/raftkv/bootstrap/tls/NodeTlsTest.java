@@ -1,6 +1,5 @@
 package io.raftkv.bootstrap.tls;
 
-import io.raftkv.testkit.tls.Handshake;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -9,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.testkit.LogLines;
 import io.raftkv.testkit.tls.CertificateSpec;
+import io.raftkv.testkit.tls.Handshake;
 import io.raftkv.testkit.tls.TestCa;
 import io.raftkv.testkit.tls.TestIdentity;
 import io.raftkv.trust.TlsException;

@@ -1,6 +1,5 @@
 package io.raftkv.bootstrap.tls;
 
-import io.raftkv.testkit.tls.EngineHandshake;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -8,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.testkit.LogLines;
 import io.raftkv.testkit.tls.CertificateSpec;
+import io.raftkv.testkit.tls.EngineHandshake;
 import io.raftkv.testkit.tls.TestCa;
 import io.raftkv.testkit.tls.TestIdentity;
 import io.raftkv.trust.TlsContexts;

@@ -1,6 +1,5 @@
 package io.raftkv.bootstrap.tls;
 
-import io.raftkv.testkit.tls.EngineHandshake;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -8,6 +7,7 @@ import io.raftkv.adapters.raft.options.PeerTls;
 import io.raftkv.adapters.raft.rpc.PeerSecurity;
 import io.raftkv.testkit.LogLines;
 import io.raftkv.testkit.tls.CertificateSpec;
+import io.raftkv.testkit.tls.EngineHandshake;
 import io.raftkv.testkit.tls.TestCa;
 import io.raftkv.trust.OwnChain;
 import io.raftkv.trust.OwnKeys;

@@ -1,6 +1,5 @@
 package io.raftkv.bootstrap.etcd.flags;
 
-import io.raftkv.bootstrap.tls.CallerAddresses;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -12,14 +11,14 @@ import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.SecuritySettings;
 import io.raftkv.bootstrap.config.TlsSettings;
 import io.raftkv.bootstrap.config.TransitionSettings;
-import io.raftkv.testkit.tls.EngineHandshake;
-import io.raftkv.testkit.tls.Handshake;
+import io.raftkv.bootstrap.tls.CallerAddresses;
 import io.raftkv.bootstrap.tls.MemberCertificates;
 import io.raftkv.bootstrap.tls.NodeCertificates;
 import io.raftkv.bootstrap.tls.NodeTls;
-
 import io.raftkv.testkit.LogLines;
 import io.raftkv.testkit.tls.CertificateSpec;
+import io.raftkv.testkit.tls.EngineHandshake;
+import io.raftkv.testkit.tls.Handshake;
 import io.raftkv.testkit.tls.TestCa;
 import io.raftkv.testkit.tls.TestIdentity;
 import io.raftkv.trust.TlsContexts;
@@ -69,7 +68,9 @@ final class EtcdPeerFlagsTest {
   private static SSLContext asPeer(NodeTls tls) {
     return TlsContexts.of(
         tls.peerKeys(),
-        new TrustManager[] {tls.peerTrust(new CallerAddresses(() -> false, List::of), MemberCertificates.ANY)});
+        new TrustManager[] {
+          tls.peerTrust(new CallerAddresses(() -> false, List::of), MemberCertificates.ANY)
+        });
   }
 
   private static void callItself(NodeTls tls) throws SSLException {
