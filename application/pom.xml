@@ -31,6 +31,8 @@
                 <root>${project.basedir}/src/test/java</root>
                 <root>${project.basedir}/testkit/src/main/java/io/raftkv/testkit/time</root>
               </compileSourceRoots>
+              <!-- The module does not export that scheduler, which a fake in an exported package extends. -->
+              <compilerArgs combine.children="append"><arg>-Xlint:-exports</arg></compilerArgs>
             </configuration>
           </execution>
         </executions>
