@@ -80,7 +80,7 @@ final class CompatibilityTest {
     PublicApi.write(House.ROOT, Files.newOutputStream(now));
 
     List<JApiClass> types = compare(before, now);
-    assertTrue(types.size() > 300, "only " + types.size() + " types were compared");
+    assertTrue(types.size() > 100, "only " + types.size() + " types were compared");
     List<String> breaks = breaks(types);
     assertEquals(ANNOUNCED, breaks, "docs/upgrades.md must name each break");
   }

@@ -88,7 +88,8 @@ final class ModulesTest {
                   "bolt",
                   "bootstrap.access",
                   "bootstrap.tools",
-                  "protocol.etcd")),
+                  "protocol.etcd",
+                  "terminal")),
           Map.entry(
               "bootstrap",
               Set.of(

@@ -177,6 +177,7 @@ final class HistoryCompactorTest {
   void onlyHistoryThatExceedsItsSizeCountsAsEvicted() {
     write(200);
     assertTrue(compacts());
+    assertFalse(compacts()); // drops what is compacted
     assertNull(compactor.pollEviction());
     machine.retain(new Retention(101, 1 << 20));
     write(3);

@@ -302,7 +302,7 @@ final class WatchLoopTest extends WatchLoopTestCase {
   }
 
   @Test
-  void finishesALargeRevisionThatTheNextWritesDrop() {
+  void saysSoIfTheNextWritesDropTheRestOfALargeRevision() {
     for (int i = 0; i < 3_000; i++) {
       apply(put("k" + i, "x".repeat(500)));
     }
@@ -313,6 +313,6 @@ final class WatchLoopTest extends WatchLoopTestCase {
     apply(put("a", ""), put("b", ""));
     assertEquals(3_001, machine.history().floor());
     run();
-    assertEquals(3_002, watcher.changes().size());
+    assertInstanceOf(WatchSignal.Compacted.class, watcher.last());
   }
 }

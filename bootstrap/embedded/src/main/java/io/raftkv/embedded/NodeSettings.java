@@ -49,7 +49,7 @@ final class NodeSettings {
         settings.put(RAFT, "true");
       }
       if (adapters.has(name, ReplicatedLog.class)
-          && !own.getOrDefault(RAFT, settings.get(RAFT)).equals("true")) {
+          && !"true".equals(own.getOrDefault(RAFT, settings.get(RAFT)))) {
         settings.put(DISK_QUOTA, "0"); // the test's log may replace the one that opens value files
       }
       settings.putAll(own);

@@ -86,7 +86,6 @@ interface OptionsModule {
   static NodeOptions node(
       Configuration configuration,
       HeapBudget heap,
-      NodeValues values,
       HostOptions host,
       CommitOptions commit,
       Adapters adapters) {

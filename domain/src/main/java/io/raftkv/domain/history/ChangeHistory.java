@@ -74,7 +74,7 @@ public final class ChangeHistory {
   }
 
   /** Returns whether records go into blocks. */
-  boolean hasBlocks() {
+  public boolean hasBlocks() {
     return store != null;
   }
 

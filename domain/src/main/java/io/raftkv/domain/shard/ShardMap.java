@@ -20,8 +20,6 @@ public final class ShardMap {
 
   private static final Comparator<@Nullable Key> FIRST_TO_LAST =
       Comparator.nullsFirst(Comparator.naturalOrder());
-  private static final Comparator<Shard> OLDEST_FIRST =
-      Comparator.comparingLong(Shard::sinceMillis).thenComparingLong(Shard::id);
 
   private final List<Shard> all;
   private final List<Shard> live;

@@ -119,7 +119,9 @@ final class KeyApplier {
   }
 
   private static HistoryPacker packerOf(ChangeHistory history, KeySpace keySpace) {
-    keySpace.cacheWithin(history::versionLimits);
+    if (history.hasBlocks()) {
+      keySpace.cacheWithin(history::versionLimits);
+    }
     return new HistoryPacker(history, keySpace);
   }
 

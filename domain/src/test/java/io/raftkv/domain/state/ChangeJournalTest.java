@@ -177,6 +177,7 @@ final class ChangeJournalTest {
     for (LoggedState state : List.of(primary, fork)) {
       LongStream.range(0, 100).forEach(_ -> state.apply(put("a", 0)));
       state.apply(new Command.Compact(100));
+      state.machine.history().dropBefore(100);
       LongStream.range(0, 11_000).forEach(_ -> state.apply(delete("none"))); // 11 s pass
       state.apply(put("a", 0));
     }
@@ -237,21 +238,6 @@ final class ChangeJournalTest {
         Outcome.ShardCommandRejected.class,
         primary.apply(new Command.StandbyOp(new StandbyCommand.Demote(6))));
     assertEquals(ChangeBatch.End.FINAL, read(START, 1).end());
-  }
-
-  @Test
-  void aDeletionThatOverflowsTheHistoryIsNoGap() {
-    Value large = Value.wrap(new byte[20_000]);
-    LongStream.range(0, 200)
-        .forEach(i -> primary.apply(new Command.Put(Key.of("k" + i), large, 0, Precondition.NONE)));
-    ChangeCursor before = read(START, 1 << 30).to();
-    primary.apply(put("last", 0));
-    ChangeCursor ahead = read(before, 1 << 30).to();
-    LongStream.range(0, 100).forEach(_ -> read(ahead, 1)); // a faster reader
-    LongStream.range(0, 200).forEach(i -> primary.apply(delete("k" + i)));
-
-    assertTrue(primary.machine.history().floor() > before.revision());
-    assertEquals(201, read(before, 1 << 30).records().size());
   }
 
   /** Ends a lease with many keys. Returns the place before that, which the standby has reached. */

@@ -122,7 +122,7 @@ final class RealServer implements AutoCloseable {
         new ResponseBudget(
             new ResponseLimits(64 << 20, 32 << 20, 64 << 20, 64 << 20, 500_000),
             RealTime.SCHEDULER),
-        new ByteBudget(64 << 20, 3 * 64 << 20, RealTime.SCHEDULER),
+        new ByteBudget(64 << 20, 192 << 20, RealTime.SCHEDULER),
         NoStandby.ROLE,
         NoStandby.FEED);
   }

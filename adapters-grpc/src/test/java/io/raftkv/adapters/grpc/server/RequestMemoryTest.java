@@ -51,7 +51,7 @@ final class RequestMemoryTest {
 
   @Test
   void aMessageThatStallsLosesItsMemoryAndItsHandlerIsCancelled() throws Exception {
-    ByteBudget budget = new ByteBudget(1 << 20, 3 * 1 << 20, RealTime.SCHEDULER);
+    ByteBudget budget = new ByteBudget(1 << 20, 3 << 20, RealTime.SCHEDULER);
     RequestMemory memory =
         new RequestMemory(budget, 1 << 20, Duration.ofMillis(1), _ -> false, UnaryResponder::error);
     ServerStreamTracer tracer = memory.newServerStreamTracer("Put", new Metadata());
@@ -81,7 +81,7 @@ final class RequestMemoryTest {
   @ParameterizedTest
   @ValueSource(ints = {100, 100_000})
   void aWholeMessageWithoutTheEndOfItsRequestLosesItsMemory(int wireBytes) throws Exception {
-    ByteBudget budget = new ByteBudget(1 << 20, 3 * 1 << 20, RealTime.SCHEDULER);
+    ByteBudget budget = new ByteBudget(1 << 20, 3 << 20, RealTime.SCHEDULER);
     RequestMemory memory =
         new RequestMemory(
             budget, 1 << 20, Duration.ofMillis(100), _ -> false, UnaryResponder::error);
@@ -105,7 +105,7 @@ final class RequestMemoryTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void onlyAShortCallKeepsItsMemoryUntilItEnds(boolean isLongLived) throws Exception {
-    ByteBudget budget = new ByteBudget(1 << 20, 3 * 1 << 20, RealTime.SCHEDULER);
+    ByteBudget budget = new ByteBudget(1 << 20, 3 << 20, RealTime.SCHEDULER);
     RequestMemory memory =
         new RequestMemory(
             budget, 1 << 20, Duration.ofHours(1), _ -> isLongLived, UnaryResponder::error);

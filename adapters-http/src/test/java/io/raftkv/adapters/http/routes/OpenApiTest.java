@@ -175,6 +175,11 @@ final class OpenApiTest extends LockedTestCase {
     }
   }
 
+  private static Cluster.Member leaderWithCondition() {
+    return new Cluster.Member(
+        "n1", "", true, "leader", null, "1", 42, 41, 1, null, ServedStore.CONDITION, Map.of());
+  }
+
   /** Real responses have only documented fields, and have all required ones. */
   @Test
   void responsesMatchTheirSchemas() throws IOException {
@@ -184,21 +189,7 @@ final class OpenApiTest extends LockedTestCase {
     assertEquals(201, put("/keys/k?ttl=1h&lease=ab", "v", AS_ADMIN).status());
     assertEquals(200, send("POST", "/locks/l", "{\"lease\":\"ab\"}", AS_ADMIN).status());
     server.condition = ServedStore.CONDITION;
-    server.cluster.members =
-        List.of(
-            new Cluster.Member(
-                "n1",
-                "",
-                true,
-                "leader",
-                null,
-                "1",
-                42,
-                41,
-                1,
-                null,
-                ServedStore.CONDITION,
-                Map.of()));
+    server.cluster.members = List.of(leaderWithCondition());
     for (String path :
         new String[] {
           "/",

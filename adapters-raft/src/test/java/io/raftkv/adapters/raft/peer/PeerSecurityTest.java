@@ -252,7 +252,7 @@ final class PeerSecurityTest {
 
   /** Begins as a node does, does the TLS handshake, and reads the first byte of the greeting. */
   private static void connect(SSLContext as, String protocol, int port) throws IOException {
-    try (Socket plain = new Socket("127.0.0.1", port);
+    try (Socket plain = new Socket(InetAddress.getLoopbackAddress(), port);
         SSLSocket socket =
             (SSLSocket) as.getSocketFactory().createSocket(plain, "127.0.0.1", port, true)) {
       plain.getOutputStream().write("RKVLINK1".getBytes(StandardCharsets.US_ASCII));

@@ -3,15 +3,19 @@ package io.raftkv.adapters.storage.snapshot;
 import io.raftkv.adapters.storage.disk.DiskFile;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.value.IncomingValues;
+import io.raftkv.adapters.storage.value.ReadAhead;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.snapshot.StateCheck;
+import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 
 /** Checks a snapshot from elsewhere, and stores it in a folder of snapshots. For one thread. */
 public final class SnapshotAdoption {
@@ -67,6 +71,21 @@ public final class SnapshotAdoption {
         store(reader, reader.contents().beginning(reader.header().asSeed(restored)), true);
     folder.sync();
     return adopted;
+  }
+
+  /** Opens a backup, or a node's snapshot that holds all its values. Leaves out the history. */
+  public static InputStream asBackup(Path file) throws IOException, MalformedBytesException {
+    BufferedInputStream in = new BufferedInputStream(Files.newInputStream(file));
+    try {
+      if (!SnapshotReader.isIndex(in)) {
+        return in;
+      }
+      SnapshotReader reader = new SnapshotReader(in).open(SnapshotReader.WITHOUT_FILES);
+      return new WholeSnapshot(reader, /* withHistory= */ false, ReadAhead.NONE, in);
+    } catch (IOException | MalformedBytesException e) {
+      in.close();
+      throw e;
+    }
   }
 
   /**

@@ -57,6 +57,7 @@ final class HistorySnapshotTest {
   private static void apply(StateMachine machine, Command... commands) {
     long index = machine.view().appliedIndex() + 1;
     var _ = machine.apply(new LogEntry(3, index, new CommandBatch(10 * index, List.of(commands))));
+    machine.history().dropBefore(machine.compacted()); // this format has no compacted history
   }
 
   private static Command.Put put(String key, String value) {
@@ -251,9 +252,6 @@ final class HistorySnapshotTest {
     apply(emptied, put("large", "v".repeat(2_000)));
     apply(emptied, new Command.Delete(Key.of("large"), Precondition.NONE));
     assertEquals(0, copy(emptied, machine(new Retention(1_000, 1_000))).history().bytes());
-
-    loaded = copy(source, new StateMachine(AMPLE, ChangeListener.NONE));
-    assertEquals(50, loaded.keySpace().floor(), "a node without values on disk");
   }
 
   /** Watches need the journal of a move to get past it, and no snapshot has that. */

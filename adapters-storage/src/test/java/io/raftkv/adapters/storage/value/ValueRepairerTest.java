@@ -210,6 +210,7 @@ final class ValueRepairerTest {
   @Test
   void aReplicaServesThePreviousValueOfItsOldestChange() {
     var _ = other.apply(new LogEntry(7, new CommandBatch(1, List.of(new Command.Compact(3)))));
+    other.history().dropBefore(3);
     assertNull(other.valueOf(KEY, 1));
     assertEquals(value(2), other.valueOf(KEY, 2));
   }

@@ -485,7 +485,7 @@ final class ValueFilesTest {
     var _ = snapshot();
     String name = snapshot().name();
     assertEquals(Set.of(), valueFiles().keySet());
-    assertEquals(17, file(name)[7], "the snapshot holds its values");
+    assertEquals(18, file(name)[7], "the snapshot holds its history");
     assertHasAll();
 
     start(true);

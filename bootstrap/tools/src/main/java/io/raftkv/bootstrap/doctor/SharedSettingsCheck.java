@@ -32,8 +32,7 @@ final class SharedSettingsCheck implements Check {
               : Finding.warn(
                   SUBJECT,
                   "not checked: the running members do not tell their settings",
-                  "wait until the cluster serves, and set auth.admin_key to an admin's API key, at a standby one of the primary;"
-                      + " members before 1.3.0 tell none"));
+                  "wait until the cluster serves, and set auth.admin_key to an admin's API key, at a standby one of the primary"));
     }
     List<SettingDifference> differences = SharedSettings.differences(members);
     members.remove(own);

@@ -74,8 +74,8 @@ public final class Restorer {
    */
   public static ToolResult<Result> of(Path file, Path dataFolder, DataKeys keys, Progress progress)
       throws IOException {
-    try (InputStream first = Files.newInputStream(file);
-        InputStream second = Files.newInputStream(file)) {
+    try (InputStream first = SnapshotAdoption.asBackup(file);
+        InputStream second = SnapshotAdoption.asBackup(file)) {
       progress.expect(2 * Files.size(file));
       var _ = SnapshotReader.load(progress.counting(first), new StateCheck());
       return of(second, file.toString(), dataFolder, keys, progress);

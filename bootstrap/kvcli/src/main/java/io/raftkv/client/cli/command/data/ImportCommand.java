@@ -173,7 +173,7 @@ public final class ImportCommand implements Runnable {
         EtcdStore from = etcd.connect(cli, FROM, address, to.timeout())) {
       StoreImport steps = new StoreImport(from, to, prefix, options.delete, options.ignoreQuota);
       if (options.dryRun) {
-        runDry(steps, to, "source", address);
+        runDry(steps, "source", address);
       } else {
         Mirror.live(cli, from, to, prefix, steps, !noFollow);
       }
@@ -190,7 +190,7 @@ public final class ImportCommand implements Runnable {
           report("file", path.toString(), copied.keys(), copied.deleted());
         }
       } else if (options.delete || isReachable(to)) {
-        runDry(steps, to, "file", path.toString());
+        runDry(steps, "file", path.toString());
       } else {
         long count = 0;
         for (KeyScan keys = from.scan(prefix, 0); keys.hasNext(); count++) {
@@ -202,7 +202,7 @@ public final class ImportCommand implements Runnable {
   }
 
   /** Makes the checks of an import from etcd, and prints what the import would do. */
-  private void runDry(StoreImport steps, RaftKvStore to, String kind, String source) {
+  private void runDry(StoreImport steps, String kind, String source) {
     try (StepProgress progress = new StepProgress(cli)) {
       var _ = steps.check(progress);
     }

@@ -127,7 +127,7 @@ final class ChangeSearch {
     }
     if (mayBeStep && changes.isSingleRevision()) {
       cli.hint(
-          "Note: this write has no change id. If it was one step of a larger command, as those of RaftKV before 1.3 were, the"
+          "Note: this write has no change id. If it was one step of a larger command, the"
               + " history does not link the other steps; see kvcli changes, and give --change a list");
     }
     if (!prefix.isEmpty() && inside.keys() > 0) {
