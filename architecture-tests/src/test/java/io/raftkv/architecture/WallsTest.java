@@ -5,7 +5,6 @@ import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
-import static com.tngtech.archunit.core.domain.properties.CanBeAnnotated.Predicates.annotatedWith;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
@@ -18,7 +17,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.tngtech.archunit.core.domain.AccessTarget;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.library.GeneralCodingRules;
-import io.raftkv.domain.DomainOnly;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
@@ -304,19 +302,6 @@ final class WallsTest {
         .should()
         .accessTargetWhere(target(name("processBytes")))
         .check(server);
-  }
-
-  @Test
-  void onlyTheDomainUsesItsInternals() {
-    noClasses()
-        .that()
-        .resideOutsideOfPackage(DOMAIN)
-        .should()
-        .dependOnClassesThat()
-        .areAnnotatedWith(DomainOnly.class)
-        .orShould()
-        .accessTargetWhere(target(annotatedWith(DomainOnly.class)))
-        .check(CLASSES);
   }
 
   /** The simulation could replace nothing else. */

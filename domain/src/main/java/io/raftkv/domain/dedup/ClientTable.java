@@ -1,6 +1,5 @@
 package io.raftkv.domain.dedup;
 
-import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.access.AuthContext;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
@@ -32,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The apply thread uses it. Other threads may only {@link #recall}, and ask for room.
  */
-@DomainOnly
 public final class ClientTable {
   private final RequestLimits limits;
   private final StateHash hash;
@@ -258,7 +256,6 @@ public final class ClientTable {
   }
 
   /** Forgets all requests, whose writes the state is about to lose. */
-  @DomainOnly
   public void forgetAll() {
     long now = nowMillis;
     setTime(Long.MAX_VALUE);

@@ -1,6 +1,5 @@
 package io.raftkv.domain.hash;
 
-import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
@@ -16,7 +15,6 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the entries about shards as the bytes that the {@link StateHash} covers. */
-@DomainOnly
 public final class ShardDigest {
   /** Distinguishes these entries from all others, which begin with other numbers. */
   private static final int SHARD = -9;

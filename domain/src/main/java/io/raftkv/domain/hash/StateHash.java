@@ -1,6 +1,5 @@
 package io.raftkv.domain.hash;
 
-import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.access.ApiKey;
 import io.raftkv.domain.access.AuthEnabled;
 import io.raftkv.domain.access.AuthEntry;
@@ -40,7 +39,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Source: D. Clarke et al., "Incremental Multiset Hash Functions and Their Application to Memory
  * Integrity Checking" (ASIACRYPT 2003), MSet-Add-Hash. Not thread-safe.
  */
-@DomainOnly
 public final class StateHash implements AuthStateListener, KeyHash {
   private static final int FIXED_BYTES = 64;
 

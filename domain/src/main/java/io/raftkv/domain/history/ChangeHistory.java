@@ -1,6 +1,5 @@
 package io.raftkv.domain.history;
 
-import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.changelog.ChangeEvent;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
@@ -57,7 +56,6 @@ public final class ChangeHistory {
    * @param store null for a state that no node serves, as in a dry run. Its records are never
    *     packed
    */
-  @DomainOnly
   public ChangeHistory(Supplier<Retention> limits, @Nullable BlockStore store, Mark beginning) {
     this(limits, store, new PackedHistory(), beginning);
   }
@@ -106,7 +104,6 @@ public final class ChangeHistory {
   }
 
   /** Adds the effects of the next command, if it had any. Apply thread only. */
-  @DomainOnly
   public synchronized void add(Changes changes, List<ChangeEvent> events) {
     boolean hasKeys = !changes.changes().isEmpty();
     boolean isPlain = events.isEmpty() && changes.revision() == end.revision() + (hasKeys ? 1 : 0);
@@ -120,7 +117,6 @@ public final class ChangeHistory {
    *
    * @param replaced null if the key is absent
    */
-  @DomainOnly
   public synchronized void addMoved(Key key, @Nullable VersionedValue replaced) {
 
     VersionedValue none = VersionedValue.tombstone(end.revision(), null);
@@ -141,7 +137,6 @@ public final class ChangeHistory {
   /**
    * Drops everything, since this entry has changed the state without records. Apply thread only.
    */
-  @DomainOnly
   public synchronized void restart(long revision, long millis, long index) {
     raiseFloor(revision);
     long reachedMillis = revision == end.revision() ? end.millis() : millis;
@@ -164,14 +159,12 @@ public final class ChangeHistory {
   }
 
   /** Drops everything, since the next revision is this far one. Apply thread only. */
-  @DomainOnly
   public synchronized void skipTo(long revision) {
     earlyEnd = end.revision() > readFloor ? EarlyEnd.REVISION_JUMP : earlyEnd;
     dropUpTo(revision);
   }
 
   /** Drops what is compacted from a loaded history, and notes if it begins later than that. */
-  @DomainOnly
   public synchronized void loaded(long compacted) {
     earlyEnd = readFloor > compacted ? EarlyEnd.SNAPSHOT : null;
     dropBefore(compacted);
@@ -206,7 +199,6 @@ public final class ChangeHistory {
   }
 
   /** Drops the changes up to this revision. A block stays until all its revisions are dropped. */
-  @DomainOnly
   public synchronized void dropUpTo(long revision) {
     raiseFloor(revision);
     dropWhile(mark -> mark.revision() < floor || (mark.revision() == floor && mark.left() > 0));
@@ -338,7 +330,6 @@ public final class ChangeHistory {
   }
 
   /** Returns the limits for old versions in the key space, which are only a cache of the blocks. */
-  @DomainOnly
   public Retention versionLimits() {
     Retention all = limits.get();
     return hasBlocks()
@@ -385,7 +376,6 @@ public final class ChangeHistory {
   }
 
   /** Passes the versions before and after each kept change in the heap to the visitor. */
-  @DomainOnly
   public void forEachVersion(BiConsumer<Key, VersionedValue> visitor) {
     List<HistoryRecord> records;
     synchronized (this) {
@@ -405,7 +395,6 @@ public final class ChangeHistory {
   }
 
   /** Returns the history as it is now. */
-  @DomainOnly
   public synchronized HistoryImage image(TransferJournal transfers) {
     Mark first = first();
     return new HistoryImage(

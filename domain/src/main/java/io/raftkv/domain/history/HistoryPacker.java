@@ -1,6 +1,5 @@
 package io.raftkv.domain.history;
 
-import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.key.KeyRanges;
@@ -40,7 +39,6 @@ public final class HistoryPacker {
   private final KeySpace keys;
   private long owedBytes; // negative if the apply thread has packed ahead
 
-  @DomainOnly
   public HistoryPacker(ChangeHistory history, KeySpace keys) {
     this.history = history;
     this.keys = keys;
@@ -65,7 +63,6 @@ public final class HistoryPacker {
    * Packs records while too many are pending. That slows the writes down to the packer's speed. Of
    * a bulk removal, the next batch packs only a share by its own size. Apply thread only.
    */
-  @DomainOnly
   public void limitBacklog(CommandBatch next) {
     boolean isCharged = false;
     while (isDue() && history.hasBacklog()) {
@@ -180,7 +177,6 @@ public final class HistoryPacker {
    * @param owned the keys that the group served at that revision. Later records go too if they have
    *     earlier values of other keys, which their new group may have replaced
    */
-  @DomainOnly
   public void erase(long revision, KeyRanges owned) {
     inTurn(
         () -> {

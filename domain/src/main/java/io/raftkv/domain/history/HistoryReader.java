@@ -1,6 +1,5 @@
 package io.raftkv.domain.history;
 
-import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
@@ -34,7 +33,6 @@ public final class HistoryReader {
   private @Nullable Mark decodedEnd;
   private List<HistoryRecord> decoded = List.of();
 
-  @DomainOnly
   public HistoryReader(ChangeHistory history, KeySpace keys) {
     this.history = history;
     this.keys = keys;

@@ -1,6 +1,5 @@
 package io.raftkv.domain.history;
 
-import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.key.Value;
@@ -28,7 +27,6 @@ public final class HistoryRepair {
   private final HistoryPacker packer;
   private final KeySpace keys;
 
-  @DomainOnly
   public HistoryRepair(ChangeHistory history, HistoryPacker packer, KeySpace keys) {
     this.history = history;
     this.packer = packer;

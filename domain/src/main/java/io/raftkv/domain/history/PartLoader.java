@@ -1,6 +1,5 @@
 package io.raftkv.domain.history;
 
-import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.key.Value;
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * be of a node with far more room, so blocks beyond the limit go as later ones come. Not
  * thread-safe.
  */
-@DomainOnly
 public final class PartLoader {
   private final BlockStore store;
   private final Supplier<Retention> limits;

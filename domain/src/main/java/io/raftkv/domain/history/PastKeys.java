@@ -1,6 +1,5 @@
 package io.raftkv.domain.history;
 
-import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.mvcc.KeyChange;
@@ -37,7 +36,6 @@ public final class PastKeys implements KeyReader {
   private final KeySpace keys;
   private final TransferJournal transfers;
 
-  @DomainOnly
   public PastKeys(ChangeHistory history, KeySpace keys, TransferJournal transfers) {
     this.history = history;
     this.reader = new HistoryReader(history, keys);

@@ -1,6 +1,5 @@
 package io.raftkv.domain.lease;
 
-import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.access.LeaseOwner;
 import io.raftkv.domain.access.Principal;
 import io.raftkv.domain.command.Command;
@@ -38,7 +37,6 @@ public final class LeaseTable {
   private final ConcurrentNavigableMap<Key, Owned> byRoot = new ConcurrentSkipListMap<>();
   private volatile @Nullable KeySpace authority;
 
-  @DomainOnly
   public LeaseTable() {}
 
   /** The number of leases of a root. They share one object for the root, which can be long. */
@@ -92,7 +90,6 @@ public final class LeaseTable {
   }
 
   /** Returns the next key that has or recently had the lease, or for null the first. */
-  @DomainOnly
   public @Nullable Key candidateAfter(long id, @Nullable Key key) {
     Attachment next = attachments.higher(new Attachment(id, key));
     return next == null || next.lease() != id ? null : next.key();
@@ -115,7 +112,6 @@ public final class LeaseTable {
   }
 
   /** Hides the entries that the key space contradicts; null if no entry is outdated. */
-  @DomainOnly
   public void checkAgainst(@Nullable KeySpace keys) {
     authority = keys;
   }
@@ -141,7 +137,6 @@ public final class LeaseTable {
   }
 
   /** Returns whether the command revokes a lease that does not exist for the caller. */
-  @DomainOnly
   public boolean revokesForeign(Command command, Principal caller) {
     return command instanceof Command.RevokeLease(long id)
         && leases.get(id) instanceof Lease(_, _, _, LeaseOwner owner, _, _)
@@ -150,7 +145,6 @@ public final class LeaseTable {
   }
 
   /** Adds the lease, and returns the equal object that the table keeps. */
-  @DomainOnly
   public Lease add(Lease lease) {
     Lease kept = lease;
     LeaseOwner owner = lease.owner();
@@ -171,13 +165,11 @@ public final class LeaseTable {
   }
 
   /** Replaces a lease by the same one with another checkpoint. */
-  @DomainOnly
   public void update(Lease lease) {
     leases.put(lease.id(), lease);
   }
 
   /** Removes a lease, whose keys are to be removed next. */
-  @DomainOnly
   public void remove(Lease lease) {
     leases.remove(lease.id());
     if (lease.owner() instanceof LeaseOwner(Key root, _) && root != null) {
@@ -187,14 +179,12 @@ public final class LeaseTable {
     endListeners.forEach(listener -> listener.accept(lease));
   }
 
-  @DomainOnly
   public void attach(Key key, VersionedValue versioned) {
     if (versioned.lease() != Command.NO_LEASE) {
       attachments.add(new Attachment(versioned.lease(), key));
     }
   }
 
-  @DomainOnly
   public void detach(Key key, VersionedValue versioned) {
     if (versioned.lease() != Command.NO_LEASE) {
       attachments.remove(new Attachment(versioned.lease(), key));

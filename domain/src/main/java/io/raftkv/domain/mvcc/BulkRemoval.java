@@ -1,6 +1,5 @@
 package io.raftkv.domain.mvcc;
 
-import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
@@ -13,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * The removal of many keys at one revision, leaf by leaf. It leaves the same state as a tombstone
  * for each key would. None of the keys may have been written at that revision. Apply thread only.
  */
-@DomainOnly
 public final class BulkRemoval {
   private final VersionTree tree;
   private final KeyChange.Kind kind;

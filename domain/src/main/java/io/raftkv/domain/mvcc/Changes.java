@@ -1,6 +1,5 @@
 package io.raftkv.domain.mvcc;
 
-import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.label.ChangeLabel;
 import java.util.List;
 import java.util.UUID;
@@ -57,7 +56,6 @@ public record Changes(
    * Returns the approximate memory of the changes, in bytes. Each value counts with the change that
    * replaced or removed it. Until then, the value is a part of the store's current keys.
    */
-  @DomainOnly
   public long approximateBytes() {
     long bytes = author == null ? OVERHEAD_BYTES : OVERHEAD_BYTES + AUTHOR_BYTES;
     return bytes

@@ -1,6 +1,5 @@
 package io.raftkv.domain.mvcc;
 
-import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.command.Command.ExpiredKey;
 import io.raftkv.domain.key.Key;
 import java.util.ArrayList;
@@ -21,7 +20,6 @@ public final class DeadlineIndex {
   private final ConcurrentSkipListSet<Deadline> deadlines = new ConcurrentSkipListSet<>(BY_TIME);
   private volatile @Nullable KeySpace authority;
 
-  @DomainOnly
   public DeadlineIndex() {}
 
   /** The deadline of a key, and the revision that has set it. */
@@ -34,7 +32,6 @@ public final class DeadlineIndex {
   }
 
   /** Hides the entries that the key space contradicts; null if no entry is outdated. */
-  @DomainOnly
   public void checkAgainst(@Nullable KeySpace keys) {
     authority = keys;
   }
@@ -77,14 +74,12 @@ public final class DeadlineIndex {
         .stream().filter(deadline -> keys == null || deadline.isOf(keys.newest(deadline.key())));
   }
 
-  @DomainOnly
   public void add(Key key, VersionedValue versioned) {
     if (versioned.hasDeadline()) {
       deadlines.add(new Deadline(versioned.deadlineMillis(), versioned.modRevision(), key));
     }
   }
 
-  @DomainOnly
   public void remove(Key key, VersionedValue versioned) {
     if (versioned.hasDeadline()) {
       deadlines.remove(new Deadline(versioned.deadlineMillis(), versioned.modRevision(), key));

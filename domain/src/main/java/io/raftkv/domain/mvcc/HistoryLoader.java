@@ -1,6 +1,5 @@
 package io.raftkv.domain.mvcc;
 
-import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.key.Key;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * <p>The history ends before the first revision that exceeds the {@link Retention}, is incomplete,
  * or contradicts the later ones. The keys are sound all the same, so none of these is an error.
  */
-@DomainOnly
 public final class HistoryLoader {
   private final KeySpace keySpace;
   private final Supplier<Retention> limits;

@@ -1,13 +1,11 @@
 package io.raftkv.domain.mvcc;
 
-import io.raftkv.domain.DomainOnly;
 import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.RandomAccess;
 
 /** Immutable lists of changes as one list, which copies none of its {@link RemovedKeys}. */
-@DomainOnly
 public final class JoinedChanges extends AbstractList<KeyChange> implements RandomAccess {
   private final List<List<KeyChange>> parts;
 

@@ -1,6 +1,5 @@
 package io.raftkv.domain.mvcc;
 
-import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.Key;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +18,6 @@ public record KeyChange(
   static final int OVERHEAD_BYTES = 96;
 
   /** Creates the change that has just led to this version, which still knows the one before. */
-  @DomainOnly
   public KeyChange(Kind kind, Key key, VersionedValue now, boolean conditional) {
     this(kind, key, now, conditional, existing(now.previous()));
   }
@@ -35,7 +33,6 @@ public record KeyChange(
   }
 
   /** Returns the same change with other objects for its versions. */
-  @DomainOnly
   public KeyChange with(VersionedValue otherNow, @Nullable VersionedValue otherBefore) {
     return new KeyChange(kind, key, otherNow, conditional, otherBefore);
   }

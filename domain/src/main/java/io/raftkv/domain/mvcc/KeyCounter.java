@@ -1,6 +1,5 @@
 package io.raftkv.domain.mvcc;
 
-import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.key.KeyRange;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
@@ -17,7 +16,6 @@ public final class KeyCounter implements KeyReader {
   private final KeySpace keySpace;
   private final LongFunction<@Nullable Changes> history;
 
-  @DomainOnly
   public KeyCounter(KeySpace keySpace, LongFunction<@Nullable Changes> history) {
     this.keySpace = keySpace;
     this.history = history;

@@ -1,6 +1,5 @@
 package io.raftkv.domain.mvcc;
 
-import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.key.Key;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,7 +8,6 @@ import java.util.List;
  * Fills an empty key space with the ascending keys of a snapshot. It adds whole leaves, since each
  * single key would copy a path of the tree. Not thread-safe.
  */
-@DomainOnly
 public final class KeyLoader {
   /** A quarter of each leaf stays free for later keys. */
   private static final int LEAF_KEYS = TreeNode.Leaf.WIDTH_MAX * 3 / 4;

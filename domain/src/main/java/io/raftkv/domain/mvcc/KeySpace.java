@@ -1,6 +1,5 @@
 package io.raftkv.domain.mvcc;
 
-import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import java.util.ArrayDeque;
@@ -73,7 +72,6 @@ public final class KeySpace {
   }
 
   /** Creates an empty key space that keeps its existing keys in the hash. */
-  @DomainOnly
   public KeySpace(Supplier<Retention> limits, KeyHash hash) {
     this.hash = hash;
     this.newest = new VersionTree(hash);
@@ -109,7 +107,6 @@ public final class KeySpace {
   }
 
   /** Returns the size of the longest key that this key space has had. Apply thread only. */
-  @DomainOnly
   public int longestKeyBytes() {
     return longestKeyBytes;
   }
@@ -130,7 +127,6 @@ public final class KeySpace {
   }
 
   /** Lets readers count the keys of this revision, before its view is published. */
-  @DomainOnly
   public void publishCounts(long revision) {
     counted = new Counted(newest.root(), revision);
   }
@@ -143,7 +139,6 @@ public final class KeySpace {
   /**
    * Returns whether all versions of the revision are in memory, even if reads of it are refused.
    */
-  @DomainOnly
   public boolean holds(long revision) {
     return dropped <= revision;
   }
@@ -169,7 +164,6 @@ public final class KeySpace {
   }
 
   /** Passes all versions of all keys to the visitor. Any thread may call this. */
-  @DomainOnly
   public void forEachVersion(BiConsumer<Key, VersionedValue> visitor) {
     newest.scan(
         KeyRange.ALL,
@@ -188,7 +182,6 @@ public final class KeySpace {
    *
    * @param replaced the key's newest version so far; may be null if that is a tombstone
    */
-  @DomainOnly
   public void add(Key key, VersionedValue versioned, @Nullable VersionedValue replaced) {
     put(key, versioned);
     // No reader sees a version that its own revision has replaced, but the history holds it.
@@ -207,13 +200,11 @@ public final class KeySpace {
   }
 
   /** Returns the number of keys that the range has now, published or not. Apply thread only. */
-  @DomainOnly
   public long countNewest(KeyRange range) {
     return VersionTree.count(newest.root(), range);
   }
 
   /** Deletes the keys of the range at a new revision. Apply thread only. */
-  @DomainOnly
   public BulkRemoval removeRange(KeyRange range, long revision) {
     BulkRemoval removal = new BulkRemoval(newest, KeyChange.Kind.DELETE, revision);
     removal.removeRange(range);
@@ -225,7 +216,6 @@ public final class KeySpace {
    *
    * @param candidateAfter returns the next key that may have the lease, or for null the first
    */
-  @DomainOnly
   public BulkRemoval removeLeased(
       long lease,
       Function<@Nullable Key, @Nullable Key> candidateAfter,
@@ -295,7 +285,6 @@ public final class KeySpace {
    * @param isSpoiled learns of each version that a transfer brings, and says whether that ends the
    *     pin
    */
-  @DomainOnly
   public Pin pin(long revision, @Nullable BiPredicate<Key, VersionedValue> isSpoiled) {
     Pin pin = new Pin(revision, isSpoiled);
     pins.add(pin);
@@ -328,7 +317,6 @@ public final class KeySpace {
    * Makes images void, because keys are about to come or go that no revision tells apart. Apply
    * thread only.
    */
-  @DomainOnly
   public void spoilImages(Key key, VersionedValue next) {
     pins.removeIf(pin -> pin.isSpoiled != null && pin.isSpoiled.test(key, next));
   }
@@ -339,7 +327,6 @@ public final class KeySpace {
   }
 
   /** Raises the floor. Older versions may stay in memory, but reads of them are refused. */
-  @DomainOnly
   public void beginHistoryAt(long revision) {
     floor = revision;
   }
@@ -347,14 +334,12 @@ public final class KeySpace {
   /**
    * Keeps old versions only as a cache within these limits, since the history's blocks have them.
    */
-  @DomainOnly
   public void cacheWithin(Supplier<Retention> cache) {
     limits = cache;
     tombstonesMax = CACHED_TOMBSTONES;
   }
 
   /** Refuses reads of earlier revisions, and lets {@link #compact} drop them. Apply thread only. */
-  @DomainOnly
   public void compactTo(long revision) {
     compactedTo = revision;
     floor = Math.max(floor, revision);
@@ -365,7 +350,6 @@ public final class KeySpace {
    * bytes that were superseded since the last call. So history never grows beyond its limit, and no
    * call takes long. Apply thread only, after the revision has been published.
    */
-  @DomainOnly
   public void compact(long publishedRevision) {
     int versions = DROPPED_PER_SUPERSEDED * (1 + supersededSinceCompaction);
     long bytesLeft = historyBytes - DROPPED_PER_SUPERSEDED * bytesSinceCompaction;
@@ -379,7 +363,6 @@ public final class KeySpace {
   }
 
   /** Returns whether versions remain that a compaction has made unreadable. Apply thread only. */
-  @DomainOnly
   public boolean hasCompactedVersions() {
     OldVersions oldest = history.peek();
     return oldest != null && oldest.sinceRevision() <= compactedTo;
@@ -390,7 +373,6 @@ public final class KeySpace {
    * compacted revision. No read reaches them here. Returns false if an image or a pin still needs
    * one. Apply thread only.
    */
-  @DomainOnly
   public boolean dropMoved(long publishedRevision, Predicate<Key> isOwned) {
     long keptFrom = keptFrom(publishedRevision, limits.get());
     for (OldVersions old : history) {
@@ -497,7 +479,6 @@ public final class KeySpace {
   }
 
   /** Returns whether {@link #cleanUp} has work. Thread-safe. */
-  @DomainOnly
   public boolean hasLeftovers() {
     return !leftovers.isEmpty();
   }
@@ -505,7 +486,6 @@ public final class KeySpace {
   /**
    * Takes about so many leftovers out of the tree. A whole leaf counts as one. Apply thread only.
    */
-  @DomainOnly
   public void cleanUp(long count) {
     for (long left = count; left > 0 && hasLeftovers(); ) {
       RemovedKeys part = leftovers.remove();

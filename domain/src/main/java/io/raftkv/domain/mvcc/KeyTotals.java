@@ -1,6 +1,5 @@
 package io.raftkv.domain.mvcc;
 
-import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.Key;
 
@@ -8,7 +7,6 @@ import io.raftkv.domain.key.Key;
  * The sums of the sizes and digests of some existing keys. Each leaf of the index has them, so its
  * keys can be removed without a visit. Not thread-safe.
  */
-@DomainOnly
 public final class KeyTotals {
   private int keys;
   private int expiringKeys;

@@ -1,6 +1,5 @@
 package io.raftkv.domain.mvcc;
 
-import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.TxnTree;
@@ -64,12 +63,10 @@ public final class MemoryEstimate {
         : Math.ceilDiv(array, REGION_BYTES) * REGION_BYTES;
   }
 
-  @DomainOnly
   public static long ofSession(String client, int packedBytes) {
     return CLIENT_OVERHEAD_BYTES + (long) client.length() + packedBytes;
   }
 
-  @DomainOnly
   public static long of(Key key, VersionedValue versioned) {
     return of(key, versioned.value().size(), versioned.deadlineMillis(), versioned.lease());
   }
@@ -83,7 +80,6 @@ public final class MemoryEstimate {
    * Returns what a value and the objects around it count as in the history. A value on disk counts
    * as their memory or as its part of the disk, whichever is more. So one limit bounds both.
    */
-  @DomainOnly
   public static long inHistory(Value value, long overheadBytes) {
     return value instanceof StoredValue stored
         ? Math.max(STORED_VALUE_BYTES + overheadBytes, stored.historyBytes())
@@ -91,7 +87,6 @@ public final class MemoryEstimate {
   }
 
   /** Returns by how much less memory than its size a key takes, apart from its shared prefix. */
-  @DomainOnly
   public static long saved(Key key, VersionedValue versioned) {
     return saved(
         key, versioned, versioned instanceof VersionedValue.Stored ? 0 : Integer.MAX_VALUE);

@@ -1,6 +1,5 @@
 package io.raftkv.domain.mvcc;
 
-import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.key.Key;
 import java.util.AbstractList;
 
@@ -8,7 +7,6 @@ import java.util.AbstractList;
  * The keys that a {@link BulkRemoval} has taken from one leaf. Their changes are created as they
  * are read, and take no memory before. Immutable.
  */
-@DomainOnly
 public final class RemovedKeys extends AbstractList<KeyChange> {
   private final KeyChange.Kind kind;
   private final long revision;

@@ -1,6 +1,5 @@
 package io.raftkv.domain.mvcc;
 
-import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.command.TxnTree;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
@@ -74,7 +73,6 @@ public final class TxnPath {
   }
 
   /** Returns the writes on the path, in order. */
-  @DomainOnly
   public List<TxnTree.Write> writes() {
     return writes;
   }
@@ -85,13 +83,11 @@ public final class TxnPath {
   }
 
   /** Counts keys as visited that the caller removes without a visit. */
-  @DomainOnly
   public void addVisited(long keys) {
     visited += keys;
   }
 
   /** Returns the keys of the range. They count as visited. */
-  @DomainOnly
   public List<KeyEntry> find(KeyRange range) {
     List<KeyEntry> found = new ArrayList<>();
     var _ = scan(range, found::add);

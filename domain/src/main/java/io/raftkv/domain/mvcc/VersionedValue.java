@@ -1,6 +1,5 @@
 package io.raftkv.domain.mvcc;
 
-import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.key.Value;
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed class VersionedValue {
   /** The deadline of a key whose lease has ended while the group did not serve the key. */
-  @DomainOnly public static final long LEASE_ENDED_MILLIS = 1;
+  public static final long LEASE_ENDED_MILLIS = 1;
 
   /** The largest value that is hashed again when it is replaced, or when its leaf splits. */
   private static final int REHASHED_BYTES_MAX = 2048;
@@ -58,7 +57,6 @@ public sealed class VersionedValue {
   }
 
   /** Creates a version that may be attached to a lease. */
-  @DomainOnly
   public static VersionedValue of(
       Value value,
       long version,
@@ -173,7 +171,6 @@ public sealed class VersionedValue {
         : of(value, version, createRevision, modRevision, deadlineMillis, lease, null);
   }
 
-  @DomainOnly
   public static VersionedValue tombstone(long revision, @Nullable VersionedValue previous) {
     return new VersionedValue(null, 0, 0, revision, previous);
   }
@@ -242,7 +239,6 @@ public sealed class VersionedValue {
     return value != null && value == other.value;
   }
 
-  @DomainOnly
   public @Nullable VersionedValue previous() {
     return (VersionedValue) PREVIOUS.getAcquire(this);
   }

@@ -1,6 +1,5 @@
 package io.raftkv.domain.ownership;
 
-import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.hash.ShardDigest;
 import io.raftkv.domain.hash.StateHash;
 import io.raftkv.domain.key.Key;
@@ -58,13 +57,11 @@ public final class IntentTable {
   }
 
   /** Lets readers pass the resolved intents. Call this method after the view was published. */
-  @DomainOnly
   public void publish() {
     forReaders = open;
   }
 
   /** Returns whether some key of the range has an intent. */
-  @DomainOnly
   public boolean blocks(KeyRange range) {
     for (TxnIntent intent : open) {
       if (intent.blocks(range)) {
@@ -87,7 +84,6 @@ public final class IntentTable {
   }
 
   /** Returns whether a transaction that is not over has keys in the range. */
-  @DomainOnly
   public boolean touches(KeyRange range) {
     return !touching(range).isEmpty();
   }
@@ -100,30 +96,25 @@ public final class IntentTable {
         .toList();
   }
 
-  @DomainOnly
   public void add(TxnIntent intent) {
     hash.add(ShardDigest.of(intent));
     forReaders = Stream.concat(forReaders.stream(), Stream.of(intent)).toList();
     open = Stream.concat(open.stream(), Stream.of(intent)).toList();
   }
 
-  @DomainOnly
   public void remove(TxnIntent intent) {
     hash.remove(ShardDigest.of(intent));
     open = open.stream().filter(other -> !other.id().equals(intent.id())).toList();
   }
 
-  @DomainOnly
   public ShardEntry.PrepareGate gate() {
     return gate;
   }
 
-  @DomainOnly
   public void pauseUntil(long millis) {
     replace(new ShardEntry.PrepareGate(gate.granted(), millis));
   }
 
-  @DomainOnly
   public void replace(ShardEntry.PrepareGate next) {
     if (!gate.equals(UNUSED)) {
       hash.remove(ShardDigest.of(gate));

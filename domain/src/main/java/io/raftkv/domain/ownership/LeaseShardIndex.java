@@ -1,6 +1,5 @@
 package io.raftkv.domain.ownership;
 
-import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.hash.ShardDigest;
 import io.raftkv.domain.hash.StateHash;
 import io.raftkv.domain.shard.ShardEntry;
@@ -28,7 +27,6 @@ public final class LeaseShardIndex {
     return shards.getOrDefault(lease, List.of());
   }
 
-  @DomainOnly
   public void add(ShardEntry.LeaseShard leaseShard) {
     List<Long> before = of(leaseShard.lease());
     if (!before.contains(leaseShard.shard())) {
@@ -39,7 +37,6 @@ public final class LeaseShardIndex {
     }
   }
 
-  @DomainOnly
   public void end(long lease) {
     of(lease)
         .forEach(shard -> hash.remove(ShardDigest.of(new ShardEntry.LeaseShard(lease, shard))));

@@ -1,6 +1,5 @@
 package io.raftkv.domain.ownership;
 
-import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Fence;
 import io.raftkv.domain.command.KeyAccess;
@@ -36,7 +35,6 @@ public final class ShardOwnership {
   private volatile boolean keepsExpired;
   private volatile boolean requiresFences;
 
-  @DomainOnly
   public ShardOwnership(StateHash hash) {
     this.hash = hash;
     this.intents = new IntentTable(hash);
@@ -94,7 +92,6 @@ public final class ShardOwnership {
     return keepsExpired;
   }
 
-  @DomainOnly
   public void keepExpired() {
     if (!keepsExpired) {
       keepsExpired = true;
@@ -107,7 +104,6 @@ public final class ShardOwnership {
     return requiresFences;
   }
 
-  @DomainOnly
   public void requireFences() {
     if (!requiresFences) {
       requiresFences = true;
@@ -116,7 +112,6 @@ public final class ShardOwnership {
   }
 
   /** Returns whether a write with this fence may have missed a transfer of the group. */
-  @DomainOnly
   public boolean isFenceStale(@Nullable Fence fence) {
     return fence == null ? requiresFences : epoch >= fence.nextEpoch();
   }
@@ -130,7 +125,6 @@ public final class ShardOwnership {
    * Returns whether the group serves all keys that the command can read or change, and none has an
    * intent.
    */
-  @DomainOnly
   public boolean admits(Command command) {
     return (ownedRanges.isAll() && intents.open().isEmpty())
         || KeyAccess.of(command).allMatch(access -> isFree(access.range()));
@@ -142,13 +136,11 @@ public final class ShardOwnership {
   }
 
   /** Returns whether the group serves all keys of the range, and none has an intent. */
-  @DomainOnly
   public boolean isFree(KeyRange range) {
     return ownedRanges.covers(range) && !intents.blocks(range);
   }
 
   /** Returns the entries for a snapshot; empty if the group serves all keys and has no shards. */
-  @DomainOnly
   public List<ShardEntry> entries() {
     List<ShardEntry> entries = new ArrayList<>();
     if (hasOwnedRangesEntry()) {
@@ -185,7 +177,6 @@ public final class ShardOwnership {
    *
    * @throws IllegalArgumentException if the entry contradicts those added before
    */
-  @DomainOnly
   public void load(ShardEntry entry) {
     switch (entry) {
       case ShardEntry.OwnedRanges(KeyRanges ranges, long last) -> {
@@ -230,7 +221,6 @@ public final class ShardOwnership {
   }
 
   /** Serves other keys from now on. */
-  @DomainOnly
   public void setOwnedRanges(KeyRanges ranges, long latestEpoch) {
     if (hasOwnedRangesEntry()) {
       hash.remove(ShardDigest.of(new ShardEntry.OwnedRanges(ownedRanges, epoch)));
@@ -254,7 +244,6 @@ public final class ShardOwnership {
    * Returns whether the epoch is the latest one, and notes it. The group of a new shard begins
    * without keys. Only the first group has had a shard map, and so a last id.
    */
-  @DomainOnly
   public boolean isLatest(long from) {
     if (from > epoch) {
       setOwnedRanges(epoch == 0 && lastId == 0 ? KeyRanges.NONE : ownedRanges, from);
@@ -263,7 +252,6 @@ public final class ShardOwnership {
   }
 
   /** Returns the id for a new shard. */
-  @DomainOnly
   public long nextId() {
     lastId(lastId + 1);
     return lastId;
@@ -275,7 +263,6 @@ public final class ShardOwnership {
   }
 
   /** Replaces the shard map. */
-  @DomainOnly
   public void replace(ShardMap next) {
     Set<ShardEntry> gone = new HashSet<>(entries(map));
     for (ShardEntry entry : entries(next)) {

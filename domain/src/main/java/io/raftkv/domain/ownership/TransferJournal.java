@@ -1,6 +1,5 @@
 package io.raftkv.domain.ownership;
 
-import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.shard.RangeTransfer;
@@ -61,18 +60,15 @@ public final class TransferJournal {
     return entries.count();
   }
 
-  @DomainOnly
   public void acquired(RangeTransfer transfer, KeyRange range, long revision) {
     add(new Entry(transfer, range, true, revision));
   }
 
-  @DomainOnly
   public void released(RangeTransfer transfer, KeyRange range, long revision) {
     add(new Entry(transfer, range, false, revision + 1)); // the group leaves the next revision out
   }
 
   /** Notes that keys of another group have replaced versions here, with their history. */
-  @DomainOnly
   public void ingested(long revision) {
     lastIngest = revision;
   }
@@ -90,12 +86,10 @@ public final class TransferJournal {
   }
 
   /** Notes that the entries up to this revision are not known, before those of a snapshot come. */
-  @DomainOnly
   public void forgetUpTo(long revision) {
     entries = new Entries(List.of(), 0, revision);
   }
 
-  @DomainOnly
   public void add(Entry entry) {
     Entries before = entries;
     long position = before.count() + 1;

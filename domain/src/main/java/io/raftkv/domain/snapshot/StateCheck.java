@@ -1,6 +1,5 @@
 package io.raftkv.domain.snapshot;
 
-import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.access.AuthEntry;
 import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.access.Authors;
@@ -26,11 +25,11 @@ import org.jspecify.annotations.Nullable;
  * little memory. A subclass may use the checked parts. Not thread-safe.
  */
 public class StateCheck implements StateSink {
-  @DomainOnly public final StateHash hash = new StateHash();
-  @DomainOnly public final AuthState authState = new AuthState(hash);
-  @DomainOnly public final ClientTable clientTable;
-  @DomainOnly public final LeaseTable leases = new LeaseTable();
-  @DomainOnly public final ShardOwnership ownership = new ShardOwnership(hash);
+  public final StateHash hash = new StateHash();
+  public final AuthState authState = new AuthState(hash);
+  public final ClientTable clientTable;
+  public final LeaseTable leases = new LeaseTable();
+  public final ShardOwnership ownership = new ShardOwnership(hash);
   private long keys;
   private long compacted = Command.Compact.NEVER;
   private @Nullable Key last;
@@ -65,7 +64,6 @@ public class StateCheck implements StateSink {
     compacted = revision;
   }
 
-  @DomainOnly
   public long compacted() {
     return compacted;
   }

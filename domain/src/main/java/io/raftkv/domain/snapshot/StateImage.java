@@ -1,6 +1,5 @@
 package io.raftkv.domain.snapshot;
 
-import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.access.AuthEntry;
 import io.raftkv.domain.dedup.ClientSession;
 import io.raftkv.domain.hash.AppliedState;
@@ -46,7 +45,6 @@ public final class StateImage implements StateSource, OwnedKeys {
   private volatile boolean spoiled;
   private volatile boolean onlyOwned;
 
-  @DomainOnly
   public StateImage(
       KeySpace keySpace,
       ChangeHistory history,

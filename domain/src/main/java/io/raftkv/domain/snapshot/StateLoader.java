@@ -1,6 +1,5 @@
 package io.raftkv.domain.snapshot;
 
-import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.changelog.ChangeRecord;
 import io.raftkv.domain.dedup.RequestLimits;
 import io.raftkv.domain.hash.AppliedState;
@@ -29,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds a state from a snapshot, unseen until the state machine installs it. Not thread-safe. */
 public final class StateLoader extends StateCheck {
-  @DomainOnly public final KeySpace keySpace;
-  @DomainOnly public final DeadlineIndex deadlines = new DeadlineIndex();
+  public final KeySpace keySpace;
+  public final DeadlineIndex deadlines = new DeadlineIndex();
   private final KeyLoader keys;
   private final HistoryLoader history;
   private final @Nullable PartLoader parts;
@@ -42,7 +41,6 @@ public final class StateLoader extends StateCheck {
   private @Nullable StandbyState standby;
   private IntConsumer onKey = _ -> {};
 
-  @DomainOnly
   public StateLoader(
       Supplier<Retention> retention,
       RequestLimits limits,
@@ -132,13 +130,11 @@ public final class StateLoader extends StateCheck {
     standby = standby.withPiece(piece);
   }
 
-  @DomainOnly
   public @Nullable StandbyState standby() {
     return standby;
   }
 
   /** Completes the key space for this view, and returns its history. */
-  @DomainOnly
   public ChangeHistory finish(AppliedState at) {
     keys.flush();
     List<Changes> undone = history.finish(at.revision());
@@ -159,7 +155,6 @@ public final class StateLoader extends StateCheck {
   }
 
   /** Returns the {@link MemoryEstimate} of the keys. */
-  @DomainOnly
   public long bytes() {
     return bytes;
   }
@@ -167,7 +162,6 @@ public final class StateLoader extends StateCheck {
   /**
    * Returns the part of {@link #bytes} that the heap is spared by packed keys and values on disk.
    */
-  @DomainOnly
   public long savedBytes() {
     return savedBytes;
   }
