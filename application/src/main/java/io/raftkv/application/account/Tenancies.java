@@ -124,7 +124,8 @@ record Tenancies(AuthStore authStore, StoreProvider stores, Environment environm
       KeyValueStore store, KeyRange keys, ChangesReply.Position before) {
     return store
         .execute(
-            new KvRequest.ListChanges(List.of(keys), before, 0, 1, 1, ReadConsistency.LINEARIZABLE))
+            new KvRequest.ListChanges(
+                List.of(keys), before, 0, 1, 1, ReadConsistency.LINEARIZABLE, null))
         .thenCompose(
             reply ->
                 switch (reply) {

@@ -94,7 +94,17 @@ public final class StatusFilter {
   private static StoreStatistics statistics(long keys, long revision, Memory memory) {
     StoreStatistics.Cache cache = new StoreStatistics.Cache(0, 0, 0, 0);
     return new StoreStatistics(
-        0, 0, 0, keys, memory.bytes(), memory.quotaBytes(), revision, 0, "", cache);
+        0,
+        0,
+        0,
+        keys,
+        memory.bytes(),
+        memory.quotaBytes(),
+        revision,
+        0,
+        "",
+        cache,
+        new StoreStatistics.Heap(memory.bytes(), memory.quotaBytes()));
   }
 
   /** Returns a revision of the first group; 0 for a tenant whose keys are in a shard. */

@@ -19,12 +19,7 @@ public final class Deadlines {
   private final BooleanSupplier isKnown;
 
   public Deadlines(InstantSource clock) {
-    this(clock, clock);
-  }
-
-  /** Creates the deadlines of a caller whose clock may be far from the store's. */
-  public Deadlines(InstantSource clock, InstantSource clusterClock) {
-    this(clock, clusterClock, () -> true);
+    this(clock, clock, () -> true);
   }
 
   /** Creates the deadlines of a node, which learns the store's time after its start. */

@@ -37,20 +37,6 @@ public final class Fairness {
   private final FairQueue bulk;
   private final AtomicLong instantPermits;
 
-  /**
-   * Creates empty queues.
-   *
-   * @param keysIn estimates the number of keys in a range of the store, without visiting them
-   * @param isBusy whether the node is short of CPU time
-   */
-  public Fairness(
-      FairnessOptions options,
-      ToLongFunction<KeyRange> keysIn,
-      BooleanSupplier isBusy,
-      Scheduler scheduler) {
-    this(options, keysIn, isBusy, scheduler, new LoadAccount(scheduler::nanoTime));
-  }
-
   /** Creates empty queues that count in the given account. */
   public Fairness(
       FairnessOptions options,
@@ -78,7 +64,11 @@ public final class Fairness {
   /** Returns the queues of a small machine that knows nothing of its keys. */
   public static Fairness withDefaults(Scheduler scheduler) {
     return new Fairness(
-        FairnessOptions.of(2, 64 << 20, Duration.ofSeconds(5)), _ -> 0, () -> false, scheduler);
+        FairnessOptions.of(2, 64 << 20, Duration.ofSeconds(5)),
+        _ -> 0,
+        () -> false,
+        scheduler,
+        new LoadAccount(scheduler::nanoTime));
   }
 
   /** Returns the caller's store behind the queues. */

@@ -15,13 +15,7 @@ public record HealthStatus(
     NodeStatus.@Nullable FatalCondition fatalCondition,
     @Nullable String stalledGroups) {
   /** The health of a node without any problem. */
-  public static final HealthStatus WELL = new HealthStatus(null, null);
-
-  /** Creates the health of a node whose groups raise no alarm. */
-  public HealthStatus(
-      NodeStatus.@Nullable NotReady notReady, NodeStatus.@Nullable FatalCondition fatalCondition) {
-    this(notReady, fatalCondition, null);
-  }
+  public static final HealthStatus WELL = new HealthStatus(null, null, null);
 
   static final String DISK_STALLED = "disk_stalled";
   static final String CUT_OFF = "cut_off";

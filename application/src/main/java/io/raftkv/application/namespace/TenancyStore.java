@@ -201,7 +201,15 @@ public record TenancyStore(KeyValueStore store, Tenancy tenancy, Supplier<ShardM
 
   private static HistoryReply.Event withoutAuthor(HistoryReply.Event of) {
     return new HistoryReply.Event(
-        of.revision(), of.atMillis(), of.kind(), of.version(), of.size(), of.value(), null, null);
+        of.revision(),
+        of.atMillis(),
+        of.kind(),
+        of.version(),
+        of.size(),
+        of.value(),
+        null,
+        null,
+        null);
   }
 
   private ChangesReply ownChanges(ChangesReply reply) {

@@ -78,6 +78,7 @@ final class HistoryScan {
         size,
         isShown ? value : null,
         author,
+        null,
         null);
   }
 }

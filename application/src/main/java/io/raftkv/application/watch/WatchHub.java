@@ -52,17 +52,6 @@ public final class WatchHub implements PermittedWatches {
   private volatile boolean stopping;
   private long knownTransfers; // apply thread only
 
-  /** Creates a hub for a history without blocks, which needs no disk. */
-  public WatchHub(
-      StateMachine stateMachine,
-      ReadGate gate,
-      BooleanSupplier open,
-      ScheduledExecutorService executor,
-      WatchObserver observer,
-      LongSupplier nanoTime) {
-    this(stateMachine, gate, open, executor, new WatchReads(executor), observer, nanoTime);
-  }
-
   /**
    * Creates a hub without watches.
    *

@@ -19,6 +19,7 @@ import io.raftkv.application.api.kv.OrderedTransaction;
 import io.raftkv.application.api.kv.PageQuery;
 import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.load.LoadAccount;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
@@ -45,7 +46,8 @@ final class FairStoreTest {
           new FairnessOptions(10_000, 1_000, 1, 1 << 20, Duration.ofMillis(200)),
           range -> range.contains(Key.of("many/1")) ? 200_000 : 1,
           () -> true,
-          time);
+          time,
+          new LoadAccount(time::nanoTime));
   private final Leases leases = mock(Leases.class);
   private final List<CompletableFuture<Object>> started = new ArrayList<>();
   private final KeyValueStore inner = mock(KeyValueStore.class);

@@ -36,7 +36,17 @@ final class AlarmRulesTest {
 
   private static StoreStatistics store(long megabytes) {
     return new StoreStatistics(
-        0, 0, 0, 0, megabytes << 20, 100 << 20, 0, 0, "", new StoreStatistics.Cache(0, 0, 0, 0));
+        0,
+        0,
+        0,
+        0,
+        megabytes << 20,
+        100 << 20,
+        0,
+        0,
+        "",
+        new StoreStatistics.Cache(0, 0, 0, 0),
+        new StoreStatistics.Heap(megabytes << 20, 100 << 20));
   }
 
   private static Member member(String id, boolean responds, String... secretFingerprints) {
@@ -154,7 +164,8 @@ final class AlarmRulesTest {
             + " not follow it yet",
         message());
 
-    rules.health(new HealthStatus(new NodeStatus.NotReady("cut_off", "check the network"), null));
+    rules.health(
+        new HealthStatus(new NodeStatus.NotReady("cut_off", "check the network"), null, null));
     evaluateFor(false, members, Duration.ZERO);
     assertEquals("cut_off", codes());
     assertEquals("check the network", message());
@@ -167,7 +178,8 @@ final class AlarmRulesTest {
     rules.logOutput(AlarmRules.LOG_BLOCKED.minusMillis(1));
     assertEquals("", codes());
     rules.logOutput(AlarmRules.LOG_BLOCKED);
-    rules.health(new HealthStatus(new NodeStatus.NotReady("disk_stalled", "check the disk"), null));
+    rules.health(
+        new HealthStatus(new NodeStatus.NotReady("disk_stalled", "check the disk"), null, null));
     assertEquals("disk_stalled log_blocked", codes());
     rules.logOutput(Duration.ZERO);
     rules.health(HealthStatus.WELL);
@@ -187,7 +199,8 @@ final class AlarmRulesTest {
   }
 
   private void evaluateStandby(StandbyState.Role role, @Nullable String problem, int from, int to) {
-    var status = new Standby.Status(1, 1, new StandbyState(role, 2, 3, null, 0), null, problem);
+    var status =
+        new Standby.Status(1, 1, new StandbyState(role, 2, 3, null, 0), null, problem, false);
     for (long period = from; period <= to; period++) {
       rules.standby(status, period * HealthEvaluator.PERIOD.toNanos());
     }

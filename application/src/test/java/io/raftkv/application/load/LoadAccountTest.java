@@ -120,7 +120,8 @@ final class LoadAccountTest {
                 VersionedValue.tombstone(2, null),
                 false,
                 null));
-    WatchSignal signal = new WatchSignal.Changed(new Changes(2, 2, 1, 0, changes, null), changes);
+    WatchSignal signal =
+        new WatchSignal.Changed(new Changes(2, 2, 1, 0, changes, null, null), changes);
     Watcher watcher = mock(Watcher.class);
     when(watcher.joinsParts()).thenReturn(true);
     Watches inner =

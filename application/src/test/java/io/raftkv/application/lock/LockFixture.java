@@ -20,6 +20,7 @@ import io.raftkv.application.store.ReplicatedStore;
 import io.raftkv.application.watch.ChangePublisher;
 import io.raftkv.application.watch.WatchHub;
 import io.raftkv.application.watch.WatchObserver;
+import io.raftkv.application.watch.WatchReads;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.key.Key;
@@ -89,7 +90,14 @@ final class LockFixture {
         mock(ScheduledExecutorService.class, withSettings().stubOnly());
     doAnswer(call -> watching.add(call.getArgument(0))).when(executor).execute(any());
     watches =
-        new WatchHub(machine, gate, store::isOpen, executor, WatchObserver.NONE, System::nanoTime);
+        new WatchHub(
+            machine,
+            gate,
+            store::isOpen,
+            executor,
+            new WatchReads(executor),
+            WatchObserver.NONE,
+            System::nanoTime);
     publisher.onPublished(watches::published);
     locks = new KeyLocks(store, watches, new Pauses());
   }

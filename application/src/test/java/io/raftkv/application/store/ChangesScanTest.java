@@ -64,7 +64,7 @@ final class ChangesScanTest {
     return (ChangesReply.Rows)
         new ChangesScan(
                 new KvRequest.ListChanges(
-                    List.of(KeyRange.ALL), before, 0, 1, 99, ReadConsistency.STALE))
+                    List.of(KeyRange.ALL), before, 0, 1, 99, ReadConsistency.STALE, null))
             .run(new PastReads(state, Runnable::run, isAdmin));
   }
 

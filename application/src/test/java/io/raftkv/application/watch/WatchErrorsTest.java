@@ -108,6 +108,7 @@ final class WatchErrorsTest extends WatchLoopTestCase {
               new ReadGate(ReadBarrier.ALONE),
               () -> true,
               thread,
+              new WatchReads(thread),
               observer,
               () -> {
                 if (++calls[0] == 3) { // after the start, and the signal that the watch is open

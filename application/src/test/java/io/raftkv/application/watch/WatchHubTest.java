@@ -22,7 +22,13 @@ final class WatchHubTest extends WatchLoopTestCase {
       occupy(thread, free);
       WatchHub hub =
           new WatchHub(
-              machine, new ReadGate(ReadBarrier.ALONE), () -> true, thread, observer, () -> 0);
+              machine,
+              new ReadGate(ReadBarrier.ALONE),
+              () -> true,
+              thread,
+              new WatchReads(thread),
+              observer,
+              () -> 0);
       apply(put("before", ""));
       var _ = hub.open(query("", 0, false), watcher);
       apply(put("meanwhile", ""));

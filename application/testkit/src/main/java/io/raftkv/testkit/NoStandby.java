@@ -20,7 +20,7 @@ public final class NoStandby implements Standby {
 
   @Override
   public Status status() {
-    return new Status(0, 0, null, null, null);
+    return new Status(0, 0, null, null, null, false);
   }
 
   @Override

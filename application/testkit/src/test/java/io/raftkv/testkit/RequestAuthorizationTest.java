@@ -51,7 +51,8 @@ final class RequestAuthorizationTest {
           0,
           1,
           9,
-          ReadConsistency.STALE);
+          ReadConsistency.STALE,
+          null);
 
   private static final KvRequest.ListSizes SIZES =
       new KvRequest.ListSizes(List.of(KeyRange.ALL), 9, ReadConsistency.STALE);

@@ -12,6 +12,7 @@ import io.raftkv.application.port.log.ReadBarrier;
 import io.raftkv.application.watch.ChangePublisher;
 import io.raftkv.application.watch.WatchHub;
 import io.raftkv.application.watch.WatchObserver;
+import io.raftkv.application.watch.WatchReads;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
@@ -122,6 +123,7 @@ final class WatchHubRaceTest {
             new ReadGate(ReadBarrier.ALONE),
             () -> true,
             loop,
+            new WatchReads(loop),
             WatchObserver.NONE,
             () -> 0);
 

@@ -14,6 +14,7 @@ import io.raftkv.application.fairness.ClientRequest;
 import io.raftkv.application.fairness.Fairness;
 import io.raftkv.application.fairness.FairnessOptions;
 import io.raftkv.application.fairness.WorkClass;
+import io.raftkv.application.load.LoadAccount;
 import io.raftkv.application.port.Scheduler;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Precondition;
@@ -46,7 +47,8 @@ final class AdmissionMetersTest {
             new FairnessOptions(100_000, 1_000, 1, 1 << 20, Duration.ofSeconds(1)),
             _ -> 1,
             () -> true,
-            stopped);
+            stopped,
+            new LoadAccount(stopped::nanoTime));
     MeterRegistry registry = new SimpleMeterRegistry();
     AdmissionMeters.bind(registry, fairness, () -> true);
     Caller caller = new Caller.Unchecked(Origin.of("host", true, "id"));

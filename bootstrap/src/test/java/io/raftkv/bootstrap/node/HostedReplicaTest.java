@@ -72,7 +72,9 @@ final class HostedReplicaTest {
           Shard.Stage.FILLING,
           0,
           0,
-          Map.of("n1", "127.0.0.1:" + port, "n2", absent));
+          Map.of("n1", "127.0.0.1:" + port, "n2", absent),
+          0,
+          false);
   private final Shard serving = forming.withEpoch(1).withStage(Shard.Stage.SERVING, 0);
   private final PeerNetwork network =
       new PeerNetwork(

@@ -35,14 +35,9 @@ public record ChangeCursor(
     }
   }
 
-  /** Creates a place between two records. */
-  public ChangeCursor(long revision, long revisionMillis, long index, int ordinal, long hash) {
-    this(revision, revisionMillis, index, ordinal, hash, 0);
-  }
-
   /** Creates a place without a hash. */
   public ChangeCursor(long revision, long revisionMillis, long index, int ordinal) {
-    this(revision, revisionMillis, index, ordinal, 0);
+    this(revision, revisionMillis, index, ordinal, 0, 0);
   }
 
   /** Returns the place of a state that has this revision, and has applied this entry last. */

@@ -36,17 +36,6 @@ public record Changes(
     changes = changes instanceof JoinedChanges ? changes : List.copyOf(changes);
   }
 
-  /** Creates changes without a label. */
-  public Changes(
-      long revision,
-      long index,
-      long term,
-      long atMillis,
-      List<KeyChange> changes,
-      @Nullable UUID author) {
-    this(revision, index, term, atMillis, changes, author, null);
-  }
-
   /** Creates changes without an author. */
   public Changes(long revision, long index, long term, long atMillis, List<KeyChange> changes) {
     this(revision, index, term, atMillis, changes, null, null);

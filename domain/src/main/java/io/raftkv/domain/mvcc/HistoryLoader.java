@@ -131,7 +131,8 @@ public final class HistoryLoader {
             revision.term(),
             revision.atMillis(),
             changes,
-            revision.author()));
+            revision.author(),
+            null));
     bytes += loaded.getLast().approximateBytes();
     pending.clear();
     pendingBytes = 0;

@@ -66,17 +66,6 @@ public record Shard(
     }
   }
 
-  /** Creates a shard that an operator has split from the first group. */
-  public Shard(
-      long id,
-      KeyRange range,
-      Stage stage,
-      long epoch,
-      long sinceMillis,
-      Map<String, String> replicas) {
-    this(id, range, stage, epoch, sinceMillis, replicas, 0, false);
-  }
-
   /** Returns the same shard in another stage. */
   public Shard withStage(Stage next, long nowMillis) {
     return next == stage

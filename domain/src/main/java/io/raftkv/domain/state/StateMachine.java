@@ -91,12 +91,7 @@ public final class StateMachine {
 
   /** Creates an empty state that notifies the listener of each change. */
   public StateMachine(Retention retention, ChangeListener listener) {
-    this(retention, RequestLimits.STANDARD, listener);
-  }
-
-  /** Creates an empty state with other than the standard limits for remembered requests. */
-  public StateMachine(Retention retention, RequestLimits limits, ChangeListener listener) {
-    this(retention, limits, ValueStore.HEAP, listener);
+    this(retention, RequestLimits.STANDARD, ValueStore.HEAP, listener);
   }
 
   /** Creates an empty state that keeps its large values in the store. */

@@ -16,6 +16,7 @@ import io.raftkv.domain.hash.StateDigest;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.Retention;
+import io.raftkv.domain.mvcc.ValueStore;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.snapshot.StateImage;
 import io.raftkv.domain.snapshot.StateLoader;
@@ -35,7 +36,7 @@ final class ClientTableTest {
   private StateMachine machine = machine();
 
   private static StateMachine machine() {
-    return new StateMachine(new Retention(100, 1 << 20), FEW, ChangeListener.NONE);
+    return new StateMachine(new Retention(100, 1 << 20), FEW, ValueStore.HEAP, ChangeListener.NONE);
   }
 
   private Outcome apply(long proposedAt, Command command) {

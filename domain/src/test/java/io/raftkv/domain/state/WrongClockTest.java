@@ -25,6 +25,7 @@ import io.raftkv.domain.hash.StateDigest;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.mvcc.Retention;
+import io.raftkv.domain.mvcc.ValueStore;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.snapshot.StateImage;
 import io.raftkv.domain.snapshot.StateLoader;
@@ -54,7 +55,8 @@ final class WrongClockTest {
   private final StateMachine machine = machine();
 
   private static StateMachine machine() {
-    return new StateMachine(new Retention(100, 1 << 20), LIMITS, ChangeListener.NONE);
+    return new StateMachine(
+        new Retention(100, 1 << 20), LIMITS, ValueStore.HEAP, ChangeListener.NONE);
   }
 
   @BeforeEach

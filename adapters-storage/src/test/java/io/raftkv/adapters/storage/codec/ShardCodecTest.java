@@ -168,7 +168,7 @@ final class ShardCodecTest {
         new ShardEntry.PrepareGate(6, 7),
         new TxnIntent(ID, 1, KeyRanges.ALL, SECONDARY_WRITES),
         new Shard(5, RANGE, Shard.Stage.FILLING, 2, 5, NODES, 4, true),
-        new Shard(4, RANGE, Shard.Stage.RETURNING, 2, 5, NODES));
+        new Shard(4, RANGE, Shard.Stage.RETURNING, 2, 5, NODES, 0, false));
   }
 
   @ParameterizedTest

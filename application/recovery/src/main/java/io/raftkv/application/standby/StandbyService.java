@@ -69,7 +69,12 @@ public final class StandbyService implements Standby {
                 Math.max(0, groups.environment().clock().millis() - state.completeMillis()))
             : null;
     return new Status(
-        view.storeId(), view.revision(), state, lag, state == null ? null : follower.problem());
+        view.storeId(),
+        view.revision(),
+        state,
+        lag,
+        state == null ? null : follower.problem(),
+        false);
   }
 
   @Override

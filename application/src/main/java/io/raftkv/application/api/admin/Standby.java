@@ -26,15 +26,6 @@ public interface Standby {
       @Nullable Duration lag,
       @Nullable String problem,
       boolean isWaiting) {
-    /** Creates the status of a node that does not wait. */
-    public Status(
-        long storeId,
-        long revision,
-        @Nullable StandbyState state,
-        @Nullable Duration lag,
-        @Nullable String problem) {
-      this(storeId, revision, state, lag, problem, false);
-    }
 
     /** Returns the role's name in the APIs and metrics. */
     public String role() {

@@ -26,32 +26,6 @@ public record StoreStatistics(
   /** Stands for the revision while the node could only name a lower one than it has shown. */
   public static final long UNKNOWN_REVISION = -1;
 
-  /** Creates the statistics of a store that has no values on disk. */
-  public StoreStatistics(
-      long gets,
-      long puts,
-      long deletes,
-      long keyCount,
-      long memoryBytes,
-      long quotaBytes,
-      long revision,
-      long appliedIndex,
-      String stateHash,
-      Cache cache) {
-    this(
-        gets,
-        puts,
-        deletes,
-        keyCount,
-        memoryBytes,
-        quotaBytes,
-        revision,
-        appliedIndex,
-        stateHash,
-        cache,
-        new Heap(memoryBytes, quotaBytes));
-  }
-
   /**
    * Returns the size at which the store refuses writes, if it keeps its mix of small and large
    * values. Small values fill the heap long before the quota for the disk.

@@ -69,19 +69,6 @@ public sealed interface HistoryReply extends KvReply permits HistoryReply.Events
       @Nullable String author,
       @Nullable String apiKey) {
 
-    /** Creates an event that names no API key. */
-    public Event(
-        long revision,
-        long atMillis,
-        KeyChange.Kind kind,
-        long version,
-        int size,
-        @Nullable Value value,
-        @Nullable UUID authorId,
-        @Nullable String author) {
-      this(revision, atMillis, kind, version, size, value, authorId, author, null);
-    }
-
     private Event named(
         Function<UUID, @Nullable String> names, Function<UUID, @Nullable String> apiKeys) {
       String name = authorId == null ? null : names.apply(authorId);

@@ -241,17 +241,6 @@ public sealed interface KvRequest<R> {
       ranges = List.copyOf(ranges);
     }
 
-    /** Creates the request for all changes. */
-    public ListChanges(
-        List<KeyRange> ranges,
-        ChangesReply.Position before,
-        long sinceMillis,
-        int keysMin,
-        int limit,
-        ReadConsistency consistency) {
-      this(ranges, before, sinceMillis, keysMin, limit, consistency, null);
-    }
-
     /** Asks only for some changes. */
     public ListChanges withOnly(@Nullable ChangeSelection other) {
       return new ListChanges(ranges, before, sinceMillis, keysMin, limit, consistency, other);

@@ -49,28 +49,6 @@ public record WatchQuery(
     }
   }
 
-  /** Creates a query that waits for a revision in the future. */
-  public WatchQuery(
-      KeyRange range,
-      Set<KeyChange.Kind> kinds,
-      long startRevision,
-      int delivered,
-      boolean initial,
-      Duration progressInterval,
-      @Nullable ResumeToken resume,
-      boolean mayStartStale) {
-    this(
-        range,
-        kinds,
-        startRevision,
-        delivered,
-        initial,
-        progressInterval,
-        resume,
-        mayStartStale,
-        false);
-  }
-
   /** Returns the same query with {@link #refusesFuture}. */
   public WatchQuery refusingFuture() {
     return new WatchQuery(
@@ -94,7 +72,7 @@ public record WatchQuery(
       boolean initial,
       Duration progressInterval,
       @Nullable ResumeToken resume) {
-    this(range, kinds, startRevision, delivered, initial, progressInterval, resume, false);
+    this(range, kinds, startRevision, delivered, initial, progressInterval, resume, false, false);
   }
 
   /** Creates a query without a resume token. */

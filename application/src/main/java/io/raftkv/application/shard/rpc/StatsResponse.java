@@ -64,23 +64,9 @@ public sealed interface StatsResponse extends ShardResponse {
       merges = List.copyOf(merges);
     }
 
-    /** Describes a group whose history has no merge. */
-    public ShardStats(
-        long id,
-        long keys,
-        long bytes,
-        long revision,
-        long term,
-        @Nullable String leaderId,
-        List<String> members,
-        long reads,
-        long writes) {
-      this(id, keys, bytes, revision, term, leaderId, members, reads, writes, List.of());
-    }
-
     /** Returns a group of which nothing is known. It is empty, and has no leader. */
     public static ShardStats unknown(long id) {
-      return new ShardStats(id, 0, 0, 0, 0, null, List.of(), 0, 0);
+      return new ShardStats(id, 0, 0, 0, 0, null, List.of(), 0, 0, List.of());
     }
 
     /** Returns the keys read and written in a second. */

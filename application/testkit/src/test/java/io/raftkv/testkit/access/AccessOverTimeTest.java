@@ -33,6 +33,7 @@ import io.raftkv.application.store.ReplicatedStore;
 import io.raftkv.application.store.StoreOptions;
 import io.raftkv.application.watch.WatchHub;
 import io.raftkv.application.watch.WatchObserver;
+import io.raftkv.application.watch.WatchReads;
 import io.raftkv.domain.access.ApiKey;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.Role;
@@ -145,6 +146,7 @@ final class AccessOverTimeTest {
             new ReadGate(barrier),
             store::isOpen,
             watches,
+            new WatchReads(watches),
             WatchObserver.NONE,
             System::nanoTime);
     made = new AccessUseCases(true, machine, groupCommit, store, new ReadGate(barrier), hub, clock);

@@ -40,7 +40,7 @@ final class CallerShardsTest {
     return new CallerShards(
         caller,
         new ShardMap(
-            List.of(new Shard(7, range, Shard.Stage.SERVING, 1, 0, Map.of())),
+            List.of(new Shard(7, range, Shard.Stage.SERVING, 1, 0, Map.of(), 0, false)),
             List.of(),
             List.of()));
   }

@@ -159,7 +159,8 @@ final class TenancyTest {
 
   private List<Long> changes(Caller caller) {
     KvRequest.ListChanges list =
-        new KvRequest.ListChanges(ALL, ChangesReply.Position.after(Long.MAX_VALUE), 0, 1, 9, FRESH);
+        new KvRequest.ListChanges(
+            ALL, ChangesReply.Position.after(Long.MAX_VALUE), 0, 1, 9, FRESH, null);
     return assertInstanceOf(ChangesReply.Rows.class, store(caller).execute(list).join())
         .rows()
         .stream()

@@ -251,7 +251,19 @@ final class TenantQuotaTest {
 
     StoreStatistics.Cache none = new StoreStatistics.Cache(0, 0, 0, 0);
     assertEquals(
-        new StoreStatistics(0, 0, 0, 1, MemoryEstimate.LEASE_BYTES, QUOTA, 2, 0, "", none), seen);
+        new StoreStatistics(
+            0,
+            0,
+            0,
+            1,
+            MemoryEstimate.LEASE_BYTES,
+            QUOTA,
+            2,
+            0,
+            "",
+            none,
+            new StoreStatistics.Heap(MemoryEstimate.LEASE_BYTES, QUOTA)),
+        seen);
     assertEquals(List.of(), figures.shards(Shards.ALONE));
     assertInstanceOf(Decision.Denied.class, access.permit(acme, Action.READ_METRICS, "metrics"));
   }

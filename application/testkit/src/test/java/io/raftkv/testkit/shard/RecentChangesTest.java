@@ -38,7 +38,8 @@ final class RecentChangesTest extends ShardsTestCase {
         0,
         keysMin,
         limit,
-        ReadConsistency.LINEARIZABLE);
+        ReadConsistency.LINEARIZABLE,
+        null);
   }
 
   private ChangesReply.Rows page(KvRequest.ListChanges request) {

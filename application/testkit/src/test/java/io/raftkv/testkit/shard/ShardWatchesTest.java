@@ -22,6 +22,7 @@ import io.raftkv.application.shard.watch.ShardedWatches;
 import io.raftkv.application.watch.WatchHub;
 import io.raftkv.application.watch.WatchObserver;
 import io.raftkv.application.watch.WatchPermit;
+import io.raftkv.application.watch.WatchReads;
 import io.raftkv.domain.access.AuthRevision;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.command.Command;
@@ -386,6 +387,7 @@ final class ShardWatchesTest extends ShardsTestCase {
               groups.first().readGate(),
               () -> true,
               thread,
+              new WatchReads(thread),
               WatchObserver.NONE,
               System::nanoTime);
       hub.start();

@@ -100,7 +100,8 @@ record UndoClient(Workload workload) implements Client {
             0,
             1,
             10,
-            ReadConsistency.LINEARIZABLE);
+            ReadConsistency.LINEARIZABLE,
+            null);
     Optional<ChangesReply> reply =
         workload.call(
             user,

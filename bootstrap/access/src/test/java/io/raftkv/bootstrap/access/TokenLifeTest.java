@@ -26,6 +26,7 @@ import io.raftkv.application.port.auth.Tokens;
 import io.raftkv.application.port.log.ReadBarrier;
 import io.raftkv.application.watch.WatchHub;
 import io.raftkv.application.watch.WatchObserver;
+import io.raftkv.application.watch.WatchReads;
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.AuthEntry;
 import io.raftkv.domain.access.AuthState;
@@ -122,6 +123,7 @@ final class TokenLifeTest {
         new ReadGate(ReadBarrier.ALONE),
         () -> true,
         idle,
+        new WatchReads(idle),
         WatchObserver.NONE,
         System::nanoTime);
   }

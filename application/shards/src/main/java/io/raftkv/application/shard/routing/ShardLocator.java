@@ -33,7 +33,9 @@ public final class ShardLocator {
     }
     Shard shard = groups.map().find(id);
     return ownGroup(
-        shard != null ? shard : new Shard(id, KeyRange.ALL, Shard.Stage.ENDED, 0, 0, Map.of()),
+        shard != null
+            ? shard
+            : new Shard(id, KeyRange.ALL, Shard.Stage.ENDED, 0, 0, Map.of(), 0, false),
         groups);
   }
 

@@ -41,7 +41,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests when a node opens and removes replicas, in one thread and without files. */
 final class ReplicaHostTest {
   private static final Map<String, String> MEMBERS = Map.of("n1", "n1:7000", "n2", "n2:7000");
-  private static final Shard NEW = new Shard(1, KeyRange.ALL, Shard.Stage.FILLING, 0, 0, MEMBERS);
+  private static final Shard NEW =
+      new Shard(1, KeyRange.ALL, Shard.Stage.FILLING, 0, 0, MEMBERS, 0, false);
 
   private final Group first = mock(Group.class, RETURNS_DEEP_STUBS);
   private final Group shard = mock(Group.class, RETURNS_DEEP_STUBS);
@@ -161,7 +162,8 @@ final class ReplicaHostTest {
     when(peers.removalCheck(1)).thenReturn(addresses -> !addresses.contains("n1:7000"));
     ReplicaHost host = host(1);
     host.reconcile();
-    mapHas(new Shard(1, KeyRange.ALL, Shard.Stage.FILLING, 0, 0, Map.of("n2", "n2:7000")));
+    mapHas(
+        new Shard(1, KeyRange.ALL, Shard.Stage.FILLING, 0, 0, Map.of("n2", "n2:7000"), 0, false));
     nanos += 3_000_000_000L;
     host.reconcile();
     verify(files).delete(1);

@@ -186,7 +186,7 @@ final class AdminPlannerTest {
         new ClusterView(
             reported.nodes(),
             reported.map(),
-            Map.of(1L, new ShardStats(1, 0, 0, 0, 1, "n1", List.of(), 0, 0)));
+            Map.of(1L, new ShardStats(1, 0, 0, 0, 1, "n1", List.of(), 0, 0, List.of())));
 
     assertEquals(List.of(), reported.withUnknownVoters());
     assertTrue(electing.withUnknownVoters().contains(reported.map().find(1)));

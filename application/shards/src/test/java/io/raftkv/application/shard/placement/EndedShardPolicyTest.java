@@ -28,7 +28,8 @@ final class EndedShardPolicyTest {
   }
 
   private static Shard ended(long id) {
-    return new Shard(id, KeyRange.ALL, Shard.Stage.ENDED, 1, 10 - id, Map.of("n1", "n1:1"));
+    return new Shard(
+        id, KeyRange.ALL, Shard.Stage.ENDED, 1, 10 - id, Map.of("n1", "n1:1"), 0, false);
   }
 
   /** Returns the shard that is removed so long after the merges; 0 for none. */

@@ -199,9 +199,10 @@ public final class SimulatedCluster {
               leaders.get(shard.id()),
               members.getOrDefault(shard.id(), List.of()),
               reads,
-              0));
+              0,
+              List.of()));
     }
-    groups.put(0L, new ShardStats(0, 0, restBytes, 0, 0, null, List.of(), restLoad, 0));
+    groups.put(0L, new ShardStats(0, 0, restBytes, 0, 0, null, List.of(), restLoad, 0, List.of()));
     return new ClusterView(nodes.values(), map(), groups);
   }
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** The reports of other nodes combine, and their quotas limit the groups of this node. */
 final class ShardStatsCollectorTest {
   private static ShardStats group(long id, long bytes) {
-    return new ShardStats(id, 0, bytes, 0, 0, null, List.of(), 0, 0);
+    return new ShardStats(id, 0, bytes, 0, 0, null, List.of(), 0, 0, List.of());
   }
 
   private static Report node(long quotaBytes, ShardStats... groups) {
@@ -43,9 +43,9 @@ final class ShardStatsCollectorTest {
 
   @Test
   void theCollectorBelievesTheNewestLeaderAndAddsUpTheLoad() {
-    ShardStats deposed = new ShardStats(1, 5, 5, 5, 1, "n1", List.of("n1"), 1, 2);
-    ShardStats leader = new ShardStats(1, 6, 6, 6, 2, "n2", List.of("n2"), 10, 20);
-    ShardStats candidate = new ShardStats(1, 0, 0, 0, 9, null, List.of(), 0, 0);
+    ShardStats deposed = new ShardStats(1, 5, 5, 5, 1, "n1", List.of("n1"), 1, 2, List.of());
+    ShardStats leader = new ShardStats(1, 6, 6, 6, 2, "n2", List.of("n2"), 10, 20, List.of());
+    ShardStats candidate = new ShardStats(1, 0, 0, 0, 9, null, List.of(), 0, 0, List.of());
     assertEquals(
         leader.with("n2", 11, 22),
         ShardStatsCollector.combined(candidate, ShardStatsCollector.combined(deposed, leader)));

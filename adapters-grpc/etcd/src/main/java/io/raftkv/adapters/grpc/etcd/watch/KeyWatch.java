@@ -170,7 +170,8 @@ final class KeyWatch implements Watcher {
             false,
             request.getProgressNotify() ? progressInterval : NEVER,
             null,
-            caller.callerShards().map().live().isEmpty());
+            caller.callerShards().map().live().isEmpty(),
+            false);
     var _ =
         whenApplied()
             .thenCompose(_ -> inPast ? checkStart(query) : CompletableFuture.completedFuture(true))
