@@ -9,8 +9,7 @@
 #                         "machine cluster" for HTTP on three nodes,
 #                         "machine kubernetes everyday control-plane claims jmh one-key check-perf shards
 #                         restart" beside etcd, "machine zookeeper" beside ZooKeeper,
-#                         "machine history history-watch" for the history, "overload" for fairness
-#              KEYS, FIRST, SECOND  the history's keys, and its two numbers of updates
+#                         "overload" for fairness
 #              ROUNDS               the rounds of kubernetes, overload and zookeeper
 #              CASES, SIDES         the cases of overload or control-plane; the stores of overload: raftkv, etcd
 #              VARIANT    NAME=value: everyday, control-plane and put-cpu compare RaftKV with this variable and without
@@ -50,7 +49,7 @@ esac
 programs=
 for name in $sections; do
   case $name in
-    machine | jmh | history | history-watch | zookeeper) ;;
+    machine | jmh | zookeeper) ;;
     overload) [ "${SIDES:-}" = raftkv ] || programs="$programs etcd" ;;
     everyday | control-plane | claims | put-cpu) [ -n "${VARIANT:-}" ] || programs="$programs etcd" ;;
     *) programs="etcd wrk" ;;
@@ -73,7 +72,7 @@ case " $sections " in *" kubernetes "*)
   done ;;
 esac
 case " $sections " in *" control-plane "* | *" restart "* | *" overload "* | *" everyday "* | *" claims "* |\
-  *" put-cpu "* | *" history"*)
+  *" put-cpu "*)
   [ -n "${LOAD:-}" ] || go build -C bootstrap/benchmarks/control-plane -o "$load" . ||
     fail "cannot build the load of a control plane; install the Go that its go.mod names" ;;
 esac
@@ -109,10 +108,6 @@ section() {
       ;;
     everyday | control-plane | claims | put-cpu)
       measure "$1" -Draftkv.bench.cases="${CASES:-}" -Draftkv.bench.variant="${VARIANT:-}"
-      ;;
-    history*)
-      measure "$1" -XX:TieredStopAtLevel=1 -Draftkv.bench.keys="${KEYS:-}" -Draftkv.bench.first="${FIRST:-}" \
-        -Draftkv.bench.second="${SECOND:-}"
       ;;
     *) measure "$1" ;;
   esac

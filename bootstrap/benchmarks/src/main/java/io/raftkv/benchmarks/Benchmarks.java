@@ -10,7 +10,6 @@ import io.raftkv.benchmarks.controlplane.ControlPlaneComparison;
 import io.raftkv.benchmarks.controlplane.EverydayLoad;
 import io.raftkv.benchmarks.controlplane.KubernetesComparison;
 import io.raftkv.benchmarks.controlplane.LargeRestart;
-import io.raftkv.benchmarks.controlplane.LongHistory;
 import io.raftkv.benchmarks.controlplane.Overload;
 import io.raftkv.benchmarks.controlplane.PutCost;
 import io.raftkv.benchmarks.micro.Microbenchmarks;
@@ -56,8 +55,6 @@ public final class Benchmarks {
           case "overload" -> Overload.section(effort);
           case "zookeeper" -> ZooKeeperComparison.section(effort);
           case "restart" -> LargeRestart.section(effort);
-          case "history" -> LongHistory.growth(effort);
-          case "history-watch" -> LongHistory.watches(effort);
 
           default -> throw new IllegalArgumentException("no section " + arguments[0]);
         });
