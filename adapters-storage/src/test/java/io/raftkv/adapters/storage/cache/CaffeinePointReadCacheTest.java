@@ -16,7 +16,6 @@ import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.StateMachine;
-import io.raftkv.testkit.PointReadCacheContract;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

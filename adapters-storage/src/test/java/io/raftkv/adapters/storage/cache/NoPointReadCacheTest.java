@@ -1,7 +1,6 @@
 package io.raftkv.adapters.storage.cache;
 
 import io.raftkv.application.port.PointReadCache;
-import io.raftkv.testkit.PointReadCacheContract;
 
 final class NoPointReadCacheTest extends PointReadCacheContract {
   @Override

@@ -1,4 +1,4 @@
-package io.raftkv.testkit;
+package io.raftkv.adapters.storage.cache;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
