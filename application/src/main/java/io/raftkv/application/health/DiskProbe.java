@@ -16,11 +16,6 @@ public final class DiskProbe {
   /** The time without a completed run after which the disk hangs. Large files delay a sync. */
   static final Duration STALLED = Duration.ofSeconds(8);
 
-  /** The probe of a node without a disk. */
-  public static DiskProbe none() {
-    return new DiskProbe("", () -> {});
-  }
-
   private final String place;
   private final Sync sync;
   private final StallTimer timer = new StallTimer(HealthEvaluator.PERIOD.multipliedBy(2));

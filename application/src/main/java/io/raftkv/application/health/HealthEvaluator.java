@@ -58,11 +58,6 @@ public final class HealthEvaluator {
     return new StallTimer(PERIOD.multipliedBy(2));
   }
 
-  /** Returns the health of a node without shards, whose data's disk works. */
-  HealthStatus evaluate(ProgressSample now, long nanoTime) {
-    return evaluate(now, null, GroupWatch.Result.WELL, nanoTime);
-  }
-
   /**
    * Returns the node's health.
    *

@@ -20,7 +20,7 @@ final class HealthEvaluatorTest {
     HealthStatus last = HealthStatus.WELL;
     for (Duration d = Duration.ZERO; d.compareTo(time) <= 0; d = d.plus(HealthEvaluator.PERIOD)) {
       now += HealthEvaluator.PERIOD.toNanos();
-      last = evaluator.evaluate(sample.get(), now);
+      last = evaluator.evaluate(sample.get(), null, GroupWatch.Result.WELL, now);
     }
     return last;
   }

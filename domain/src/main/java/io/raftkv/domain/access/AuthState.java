@@ -254,11 +254,6 @@ public final class AuthState {
                 Rights.of(key.role(), key.scope()).and(rights(user, at).rights())));
   }
 
-  /** Works as {@link #apply(AccessChange, boolean)}, and keeps the last admin. */
-  public @Nullable AccessRefusal apply(AccessChange change) {
-    return apply(change, true);
-  }
-
   /**
    * Applies a change without checking its sender's rights. Apply thread only.
    *

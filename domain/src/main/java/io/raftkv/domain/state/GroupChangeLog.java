@@ -93,11 +93,6 @@ public final class GroupChangeLog {
     }
   }
 
-  /** Returns the records after a place, for a reader that knows no pieces. */
-  public @Nullable GroupChanges after(long group, ChangeCursor place, long bytesMax) {
-    return after(group, place, bytesMax, 0);
-  }
-
   /**
    * Returns the records after a place; null if some are no longer kept, or the group never was at
    * that place. If the hash proves the latter, the result's {@code to} contradicts the place.

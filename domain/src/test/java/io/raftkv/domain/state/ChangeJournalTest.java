@@ -54,7 +54,7 @@ final class ChangeJournalTest {
   }
 
   private GroupChanges read(ChangeCursor after, long bytesMax) {
-    return Objects.requireNonNull(primary.machine.changeLog().after(0, after, bytesMax));
+    return Objects.requireNonNull(primary.machine.changeLog().after(0, after, bytesMax, 0));
   }
 
   private Outcome replay(long token, List<ChangeRecord> records) {
@@ -99,7 +99,7 @@ final class ChangeJournalTest {
     assertEquals(primary.machine.authState().entries(), standby.machine.authState().entries());
     assertEquals(
         effects(read(START, 1 << 20)),
-        effects(Objects.requireNonNull(standby.machine.changeLog().after(0, START, 1 << 20))));
+        effects(Objects.requireNonNull(standby.machine.changeLog().after(0, START, 1 << 20, 0))));
     standby.checkImage();
   }
 
@@ -132,11 +132,11 @@ final class ChangeJournalTest {
   @Test
   void evictedKeysAndEventsAreAGap() {
     LongStream.rangeClosed(1, 20_000).forEach(id -> primary.apply(new Command.GrantLease(id, 100)));
-    assertNull(primary.machine.changeLog().after(0, START, 1));
+    assertNull(primary.machine.changeLog().after(0, START, 1, 0));
 
     ChangeCursor later = read(ChangeCursor.afterEntry(0, 20_000), 1).to();
     LongStream.rangeClosed(1, 12_000).forEach(_ -> primary.apply(put("a", 0)));
-    assertNull(primary.machine.changeLog().after(0, later, 1));
+    assertNull(primary.machine.changeLog().after(0, later, 1, 0));
   }
 
   @Test
@@ -144,14 +144,14 @@ final class ChangeJournalTest {
     primary.apply(put("lost", 0));
     ChangeCursor seen = read(ChangeCursor.afterEntry(1, 1), 1).to(); // as after a backup
     LoggedState rolledBack = new LoggedState();
-    assertNull(rolledBack.machine.changeLog().after(0, seen, 1));
+    assertNull(rolledBack.machine.changeLog().after(0, seen, 1, 0));
 
     List.of(delete("none"), put("a", 0), put("b", 0)).forEach(rolledBack::apply);
-    assertNull(rolledBack.machine.changeLog().after(0, seen.withHash(0), 1));
+    assertNull(rolledBack.machine.changeLog().after(0, seen.withHash(0), 1, 0));
   }
 
   private static void assertContradicts(LoggedState fork, ChangeCursor seen) {
-    GroupChanges changes = Objects.requireNonNull(fork.machine.changeLog().after(0, seen, 1));
+    GroupChanges changes = Objects.requireNonNull(fork.machine.changeLog().after(0, seen, 1, 0));
     assertTrue(changes.to().contradicts(seen));
     assertEquals(List.of(), changes.records());
   }
@@ -182,7 +182,7 @@ final class ChangeJournalTest {
       state.apply(put("a", 0));
     }
 
-    assertNull(primary.machine.changeLog().after(0, seen, 1));
+    assertNull(primary.machine.changeLog().after(0, seen, 1, 0));
     assertContradicts(fork, seen);
   }
 
@@ -209,7 +209,7 @@ final class ChangeJournalTest {
     StateLoader loader = restarted.loader();
     primary.machine.ownership().entries().forEach(loader::add);
     restarted.install(loader, primary.machine.view());
-    assertNull(restarted.changeLog().after(3, ChangeCursor.NEW_GROUP, 1));
+    assertNull(restarted.changeLog().after(3, ChangeCursor.NEW_GROUP, 1, 0));
   }
 
   @Test
@@ -274,7 +274,7 @@ final class ChangeJournalTest {
     assertEquals(primary.content(KeyRange.ALL), standby.content(KeyRange.ALL));
     assertEquals(
         effects(read(START, 1 << 20)),
-        effects(Objects.requireNonNull(standby.machine.changeLog().after(0, START, 1 << 20))));
+        effects(Objects.requireNonNull(standby.machine.changeLog().after(0, START, 1 << 20, 0))));
     assertEquals(FOLLOWING, standby.machine.role().state());
     standby.checkImage();
   }

@@ -106,13 +106,9 @@ public final class FolderEncryption {
    * is opened. A crash does no harm: the next call continues the work. Changes nothing if the files
    * allow no start.
    *
+   * @param condition is checked if a file would have to change
    * @return why the server cannot start, in one line; null if it can
    */
-  public @Nullable String prepare() throws IOException {
-    return prepare(_ -> null);
-  }
-
-  /** Works as {@link #prepare()}, and checks the condition if a file would have to change. */
   public synchronized @Nullable String prepare(StartCondition condition) throws IOException {
     try {
       if (!enabled && !files.hasKeyring()) {

@@ -316,7 +316,7 @@ final class EveryCommandTest {
 
     for (List<Command> commands : List.of(BEFORE, List.of(example.unwrapped()))) {
       assertFalse(apply(primary, commands) instanceof Outcome.Failure, "the example must succeed");
-      GroupChanges changes = Objects.requireNonNull(primary.changeLog().after(0, at, 1 << 20));
+      GroupChanges changes = Objects.requireNonNull(primary.changeLog().after(0, at, 1 << 20, 0));
       var replay = new StandbyCommand.Replay(changes.records(), false);
       apply(standby, List.of(new Command.StandbyOp(new StandbyCommand.Advance(1, role, replay))));
       at = changes.to();

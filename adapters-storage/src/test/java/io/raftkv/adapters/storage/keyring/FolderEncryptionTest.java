@@ -99,7 +99,7 @@ final class FolderEncryptionTest {
 
   /** Runs a start as a server does. */
   private SampleLog.Start start(FolderEncryption encryption) throws IOException {
-    String refusal = encryption.prepare();
+    String refusal = encryption.prepare(_ -> null);
     if (refusal != null) {
       return new SampleLog.Start.Refused(refusal);
     }
@@ -333,7 +333,7 @@ final class FolderEncryptionTest {
       restore(sound);
       disk.damageWriteAfter(writes);
       try {
-        var _ = encryption(masters, change != Change.OFF).prepare();
+        var _ = encryption(masters, change != Change.OFF).prepare(_ -> null);
       } catch (IOException noticed) {
         // The next start must still find everything.
       }
@@ -441,7 +441,7 @@ final class FolderEncryptionTest {
         Map<String, ByteBuffer> bad = files();
         bytes(bad, "keyring/" + name)[at] ^= 0x10;
         restore(bad);
-        assertNull(encryption(masters, true).prepare());
+        assertNull(encryption(masters, true).prepare(_ -> null));
         assertEquals(good, files(), name + " at " + at);
       }
     }
@@ -449,7 +449,8 @@ final class FolderEncryptionTest {
     assertEquals(
         "keyring/data-keys is corrupt: its checksum does not match, and keyring/data-keys.copy is"
             + " missing; no data can be read without them",
-        assertThrows(IOException.class, encryption(masters, true)::prepare).getMessage());
+        assertThrows(IOException.class, () -> encryption(masters, true).prepare(_ -> null))
+            .getMessage());
   }
 
   @Test

@@ -177,7 +177,10 @@ final class BlockHistoryTest {
           Objects.requireNonNull(
               of.changeLog()
                   .after(
-                      0, batch == null ? ChangeCursor.afterEntry(0, 0) : batch.to(), batchBytes));
+                      0,
+                      batch == null ? ChangeCursor.afterEntry(0, 0) : batch.to(),
+                      batchBytes,
+                      0));
       batch.inMemory().records().forEach(record -> records.add(record.withHash(0)));
     }
     return records;

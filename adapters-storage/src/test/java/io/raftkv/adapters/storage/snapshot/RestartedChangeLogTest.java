@@ -47,7 +47,7 @@ final class RestartedChangeLogTest {
   }
 
   private GroupChanges read(ChangeCursor after) {
-    return Objects.requireNonNull(replica.state.changeLog().after(0, after, 1 << 20));
+    return Objects.requireNonNull(replica.state.changeLog().after(0, after, 1 << 20, 0));
   }
 
   @ParameterizedTest
@@ -62,7 +62,7 @@ final class RestartedChangeLogTest {
     }
 
     assertEquals(3, read(seen).records().size());
-    assertNull(fork.state.changeLog().after(0, seen, 1));
+    assertNull(fork.state.changeLog().after(0, seen, 1, 0));
   }
 
   /** Leaves an intent on the key, and one later write. Returns the revision before both. */
@@ -101,7 +101,7 @@ final class RestartedChangeLogTest {
   private ChangeCursor readInSmallParts() {
     ChangeCursor at = START;
     for (int i = 0; i < 20; i++) {
-      at = Objects.requireNonNull(replica.state.changeLog().after(0, at, 1)).to();
+      at = Objects.requireNonNull(replica.state.changeLog().after(0, at, 1, 0)).to();
     }
     return at;
   }

@@ -15,11 +15,6 @@ public record ChangeSelection(List<ChangeId> ids, List<Revisions> revisions) {
     revisions = List.copyOf(revisions);
   }
 
-  /** Selects one revision of a group. */
-  public static ChangeSelection of(long group, long revision) {
-    return new ChangeSelection(List.of(), List.of(new Revisions(group, revision, revision)));
-  }
-
   /** Returns whether the revision of a group is selected. */
   public boolean contains(long group, long revision, @Nullable ChangeLabel label) {
     return (label != null && label.id() != null && ids.contains(label.id()))

@@ -158,7 +158,11 @@ final class RecentChangesTest extends ShardsTestCase {
     write(written);
     merge(shard);
     for (ChangesReply.Row row : all(list(1_000, 1))) {
-      var one = ChangeSelection.of(row.position().group(), row.position().revision());
+      long revision = row.position().revision();
+      var one =
+          new ChangeSelection(
+              List.of(),
+              List.of(new ChangeSelection.Revisions(row.position().group(), revision, revision)));
       var page =
           new ChangeDiff(store(), Runnable::run, KeyRange.ALL, one)
               .page(ChangeDiff.Cursor.FIRST)

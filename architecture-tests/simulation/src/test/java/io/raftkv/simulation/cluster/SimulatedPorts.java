@@ -44,7 +44,7 @@ interface SimulatedPorts {
 
   @Provides
   static NodeDisks disks() {
-    return new NodeDisks(() -> false, () -> 0, DiskProbe.none());
+    return new NodeDisks(() -> false, () -> 0, new DiskProbe("", () -> {}));
   }
 
   @Provides
