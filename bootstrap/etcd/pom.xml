@@ -27,7 +27,17 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
-          <execution><id>default-testCompile</id><configuration><useModulePath>false</useModulePath></configuration></execution>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <useModulePath>false</useModulePath>
+              <!-- The tests of the peers' flags shake hands as those of the settings do. -->
+              <compileSourceRoots>
+                <root>${project.basedir}/src/test/java</root>
+                <root>${project.basedir}/../config/src/test/java/io/raftkv/bootstrap/tls/handshake</root>
+              </compileSourceRoots>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>

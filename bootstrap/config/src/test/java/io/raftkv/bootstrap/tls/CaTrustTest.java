@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.testkit.tls.EngineHandshake;
+import io.raftkv.bootstrap.tls.handshake.EngineHandshake;
 import io.raftkv.trust.CaTrust;
 import io.raftkv.trust.PemText;
 import java.math.BigInteger;

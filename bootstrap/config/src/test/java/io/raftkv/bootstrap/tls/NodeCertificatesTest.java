@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.bootstrap.config.ConfigOutcome;
 import io.raftkv.bootstrap.config.ConfigSource;
+import io.raftkv.bootstrap.tls.handshake.Handshake;
 import io.raftkv.testkit.tls.CertificateSpec;
-import io.raftkv.testkit.tls.Handshake;
 import io.raftkv.testkit.tls.TestCa;
 import io.raftkv.testkit.tls.TestIdentity;
 import io.raftkv.trust.TlsException;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.raftkv.adapters.raft.options.PeerTls;
 import io.raftkv.adapters.raft.rpc.PeerSecurity;
+import io.raftkv.bootstrap.tls.handshake.EngineHandshake;
 import io.raftkv.testkit.LogLines;
 import io.raftkv.testkit.tls.CertificateSpec;
-import io.raftkv.testkit.tls.EngineHandshake;
 import io.raftkv.testkit.tls.TestCa;
 import io.raftkv.trust.OwnChain;
 import io.raftkv.trust.OwnKeys;

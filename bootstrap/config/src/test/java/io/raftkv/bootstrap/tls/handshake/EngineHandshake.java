@@ -1,4 +1,4 @@
-package io.raftkv.testkit.tls;
+package io.raftkv.bootstrap.tls.handshake;
 
 import java.nio.ByteBuffer;
 import javax.net.ssl.SSLContext;

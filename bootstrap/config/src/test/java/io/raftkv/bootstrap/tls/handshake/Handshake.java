@@ -1,4 +1,4 @@
-package io.raftkv.testkit.tls;
+package io.raftkv.bootstrap.tls.handshake;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
