@@ -62,8 +62,6 @@ public abstract class PointReadCacheContract {
     machine = new StateMachine(new Retention(1_000, 1 << 20), cache);
   }
 
-  protected PointReadCacheContract() {}
-
   /** Returns an empty cache with room for at least ten keys. */
   protected abstract PointReadCache create();
 
