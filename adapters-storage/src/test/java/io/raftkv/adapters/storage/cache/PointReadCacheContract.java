@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
  * The tests that every {@link PointReadCache} must pass: a cache never shows less than the index
  * behind it.
  */
-public abstract class PointReadCacheContract {
+abstract class PointReadCacheContract {
   private static final Key KEY = Key.of("key");
 
   private PointReadCache cache = new Nothing();
