@@ -233,6 +233,8 @@ final class WatchLoopTest extends WatchLoopTestCase {
     watcher.ready = true;
     loop.resume(watch);
     run();
+    disk.remove().run();
+    run();
     assertEquals(0, assertInstanceOf(WatchSignal.Compacted.class, watcher.last()).resumeRevision());
   }
 
