@@ -28,6 +28,9 @@ public final class ChangeHistory {
   /** The part of the limit for packed records in the heap. */
   private static final int CACHE_SHARE = 8;
 
+  /** The most cache beside blocks that lie in the heap too. More would hold the history twice. */
+  private static final long HEAP_CACHE_BYTES_MAX = 2 << 20;
+
   /** The part of the limit for records that wait for a block. */
   private static final int BACKLOG_SHARE = 4;
 
@@ -251,9 +254,14 @@ public final class ChangeHistory {
     }
     recent.trim(
         hasBlocks()
-            ? retention.bytes() / CACHE_SHARE
+            ? cacheBytes(retention)
             : Math.max(bytesMax / GRACE_SHARE, bytesMax - recent.pendingBytes()),
         floor);
+  }
+
+  private long cacheBytes(Retention retention) {
+    long share = retention.bytes() / CACHE_SHARE;
+    return store().isInHeap() ? Math.min(share, HEAP_CACHE_BYTES_MAX) : share;
   }
 
   /** Drops blocks beyond a size, and as many revisions as the count has a surplus. */
@@ -332,9 +340,7 @@ public final class ChangeHistory {
   /** Returns the limits for old versions in the key space, which are only a cache of the blocks. */
   public Retention versionLimits() {
     Retention all = limits.get();
-    return hasBlocks()
-        ? new Retention(all.revisions(), all.bytes() / CACHE_SHARE, all.imageBytes())
-        : all;
+    return hasBlocks() ? new Retention(all.revisions(), cacheBytes(all), all.imageBytes()) : all;
   }
 
   /** Returns the changes of a kept revision if the heap has them, and otherwise null. */

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.adapters.storage.value.GroupValues;
 import io.raftkv.domain.changelog.ChangeBatch;
 import io.raftkv.domain.changelog.ChangeCursor;
 import io.raftkv.domain.changelog.ChangeRecord;
@@ -14,6 +15,7 @@ import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.dedup.RequestLimits;
 import io.raftkv.domain.history.ChangeHistory;
 import io.raftkv.domain.history.DamagedHistoryException;
 import io.raftkv.domain.history.EarlyEnd;
@@ -209,6 +211,26 @@ final class BlockHistoryTest {
 
     assertReads(1, KeyRange.ALL);
     assertReads(2, KeyRange.ALL);
+  }
+
+  @Test
+  void blocksInTheHeapAreNotHeldASecondTime() {
+    StateMachine small =
+        new StateMachine(
+            new Retention(NO_LIMIT, 256 << 20),
+            RequestLimits.STANDARD,
+            GroupValues.off(),
+            ChangeListener.NONE);
+    for (int i = 1; i <= 20_000; i++) {
+      small.apply(new LogEntry(i, new CommandBatch(i, List.of(put(i % KEYS)))));
+      while (small.packer().isDue()) {
+        small.packer().packBlock();
+      }
+    }
+    assertTrue(
+        small.history().cachedAfter() > 10_000, "cached after " + small.history().cachedAfter());
+    assertEquals(0, small.history().floor());
+    assertEquals(1, small.past().count(KeyRange.ALL, 1));
   }
 
   @Test

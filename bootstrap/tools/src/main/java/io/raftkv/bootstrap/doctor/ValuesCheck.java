@@ -64,6 +64,13 @@ final class ValuesCheck implements Check {
             + " MiB of disk, and has "
             + roomBytes / MIB
             + " MiB";
+    if (configuration.value(Settings.QUOTA_BYTES) != 0
+        && configuration.value(Settings.DISK_QUOTA_BYTES).isEmpty()) {
+      return Finding.warn(
+          SUBJECT,
+          text + ": storage.quota_bytes limits only the part in the heap",
+          "set storage.disk_quota_bytes to the limit for the whole store, or to 0 to keep all values in the heap");
+    }
     return needed <= roomBytes
         ? Finding.ok(SUBJECT, text)
         : Finding.warn(

@@ -32,6 +32,15 @@ final class ValuesCheckTest {
   }
 
   @Test
+  void aQuotaThatLimitsOnlyTheHeapGetsAWarning() {
+    String quota = "--storage.quota-bytes=20000000";
+    assertTrue(check(32 * GIB, quota).text().endsWith("limits only the part in the heap"));
+    assertEquals(Finding.Level.OK, check(32 * GIB, quota, "--storage.disk-quota-bytes=0").level());
+    assertEquals(
+        Finding.Level.OK, check(32 * GIB, quota, "--storage.disk-quota-bytes=" + GIB).level());
+  }
+
+  @Test
   void diskThatCannotHoldTheQuotaGetsAWarning() {
     String quota = "--storage.disk-quota-bytes=" + 10 * GIB;
     assertEquals(Finding.Level.WARN, check(GIB).level());

@@ -84,6 +84,10 @@ public record HttpReply(int status, HttpHeaders headers, Body body) {
   /** Returns the exception for a request that has failed, with the server's message. */
   public CliException error() {
     String message = json().path("error").asText();
+    if (json().path("code").asText().equals("method_not_allowed")
+        || message.startsWith("there is an unknown query parameter")) {
+      message = "the server seems to be older than this kvcli, so upgrade it; it says: " + message;
+    }
     return new CliException(
         status == 401 || status == 403 ? CliException.NOT_AUTHORISED : CliException.REFUSED,
         message.isEmpty()
