@@ -17,6 +17,7 @@ class ClusterSimulationTest {
       List.of(
           1001L,
           1002L,
+          1005L,
           1011L,
           1019L,
           1025L,

@@ -86,7 +86,7 @@ final class ReplicaApplier {
   private void install(StoredSnapshot snapshot) {
     snapshot.installInto(state);
     try (StateImage installed = state.image()) {
-      simulator.countIf(!installed.changes().isEmpty(), RareEvent.HISTORY_FROM_SNAPSHOT);
+      simulator.countIf(!installed.history().isEmpty(), RareEvent.HISTORY_FROM_SNAPSHOT);
     }
     appliedIndex = snapshot.index();
     snapshotBegunAt = appliedIndex;
