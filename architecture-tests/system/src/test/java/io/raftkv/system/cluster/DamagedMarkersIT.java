@@ -38,7 +38,7 @@ final class DamagedMarkersIT {
   private static final long SEED = Long.getLong("raftkv.seed", 1);
   private static final String ADMIN_KEY = "the-key-of-the-admin-4711";
   private static final List<String> MARKERS =
-      List.of("security-settings", "last-erasure", "values-on-disk", "data-keys", "data-keys.copy");
+      List.of("security-settings", "last-erasure", "data-keys", "data-keys.copy");
   private static final List<String> OTHERS =
       List.of(
           "member.properties",

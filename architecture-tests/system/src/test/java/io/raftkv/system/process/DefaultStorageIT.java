@@ -1,17 +1,14 @@
 package io.raftkv.system.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.system.harness.Await;
 import io.raftkv.system.harness.Distribution;
 import io.raftkv.system.harness.ServerClient;
 import io.raftkv.system.harness.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -47,6 +44,23 @@ final class DefaultStorageIT {
   }
 
   @Test
+  void folderThatHadAllValuesInTheHeapMovesToTheDiskWithItsHistory() throws Exception {
+    try (ServerProcess server =
+            ServerProcess.start(folder.resolve("data"), "--storage.disk-quota-bytes=0");
+        ServerClient client = new ServerClient(server.awaitReady())) {
+      assertEquals(201, client.put("k", VALUE).status());
+      assertEquals(201, client.put("other", "v").status());
+      assertTrue(client.call("DELETE", "/keys/k", "").status() < 300);
+      server.killHard();
+    }
+    try (ServerProcess server = serve("data");
+        ServerClient client = new ServerClient(server.awaitReady())) {
+      assertTrue(server.out().contains(" values=disk "), server.out());
+      assertTrue(client.get("/keys/k?revision=1").text().equals(VALUE));
+    }
+  }
+
+  @Test
   void newStoreOutgrowsTheHeapAndSoDoesItsBackup() throws Exception {
     try (ServerProcess server = serve("data")) {
       var _ = server.awaitReady();
@@ -66,24 +80,6 @@ final class DefaultStorageIT {
         ServerClient client = new ServerClient(server.awaitReady())) {
       assertTrue(client.get("/keys/k0").text().equals(VALUE));
       assertEquals(201, client.put("more", VALUE).status());
-    }
-  }
-
-  @Test
-  void folderThatHasRunWithoutValueFilesStaysSo() throws Exception {
-    Path data = folder.resolve("data");
-    try (ServerProcess server = ServerProcess.start(data, "--storage.disk-quota-bytes=0")) {
-      var _ = server.awaitReady();
-      server.killHard();
-    }
-    try (ServerProcess server = serve("data")) {
-      var _ = server.awaitReady();
-      Await.until(
-          Duration.ofMinutes(1),
-          "the log says how to switch",
-          () -> server.out().contains("set storage.disk_quota_bytes"));
-      assertTrue(server.out().contains(" values=heap "), server.out());
-      assertFalse(Files.exists(data.resolve("values-on-disk")));
     }
   }
 }

@@ -113,6 +113,7 @@ final class StartIT {
             ServerProcess.JAR.toString(),
             "--server.http-addr=127.0.0.1:0",
             "--server.grpc-addr=127.0.0.1:0",
+            "--storage.disk-quota-bytes=0",
             "--storage.data-dir=" + folder);
     try (ServerProcess server = ServerProcess.run(command, Map.of())) {
       assertRefused(

@@ -31,6 +31,7 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.Principal;
@@ -38,7 +39,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
@@ -231,15 +231,13 @@ final class TlsClusterIT {
   /** Connects to the port for peers, and returns the CA of the node's certificate. */
   private static Principal peer(ClusterNode node, @Nullable TestIdentity as) throws IOException {
     SSLContext context = TestCa.contextTrusting(as, tls.first, tls.second);
-    try (SSLSocket socket =
-        (SSLSocket)
-            context
-                .getSocketFactory()
-                .createSocket(node.addresses().host(), node.addresses().raftPort())) {
-      socket.setSoTimeout(TIMEOUT_MILLIS);
-      SSLParameters parameters = socket.getSSLParameters();
-      parameters.setApplicationProtocols(new String[] {"h2"});
-      socket.setSSLParameters(parameters);
+    String host = node.addresses().host();
+    int port = node.addresses().raftPort();
+    try (Socket plain = new Socket(InetAddress.getAllByName(host)[0], port)) {
+      plain.setSoTimeout(TIMEOUT_MILLIS);
+      plain.getOutputStream().write("RKVLINK1".getBytes(StandardCharsets.US_ASCII));
+      SSLSocket socket =
+          (SSLSocket) context.getSocketFactory().createSocket(plain, host, port, false);
       if (socket.getInputStream().read() < 0) {
         throw new IOException("closed before anything was said");
       }
