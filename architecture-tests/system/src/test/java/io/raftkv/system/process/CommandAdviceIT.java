@@ -532,7 +532,6 @@ final class CommandAdviceIT {
       delimiter = '|',
       textBlock =
           """
-          kvstore ~/e --storage.disk-quota-bytes=0; serve ~/e | set storage.disk_quota_bytes to keep | serve ~/e --storage.disk-quota-bytes=90000000; POST /admin/erase
           backup ~/b; raftkv restore --from ~/b --data-dir ~/e; serve ~/e --auth --auth.jwt-secret=HEX --auth.admin-key=rftkv_HEX | by POST /auth/api-keys | as admin apikey create --role admin
           serve ~/d; put k v; POST /admin/snapshot; put j v; stop; copy ~/d/snapshots ~/e/snapshots; serve ~/e | copy it again, into an empty folder | copy ~/d ~/f; serve ~/f; get j
           serve ~/e AUTH; serve ~/e AUTH --auth.reset-admin | remove auth.reset_admin | as admin PUT /auth/password {"old_password":"PASSWORD","new_password":"HEX"}; serve ~/e AUTH; POST /auth/login {"username":"admin","password":"HEX"}

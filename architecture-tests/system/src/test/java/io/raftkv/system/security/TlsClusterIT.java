@@ -151,9 +151,9 @@ final class TlsClusterIT {
     int raft = node.addresses().raftPort();
     String response = plain(http, "GET /health HTTP/1.1\r\nHost: t\r\n\r\n");
     assertTrue(response.startsWith("HTTP/1.1 400 "), response);
-    // An HTTP/2 server would answer with its settings, a frame of type 4.
-    String settings = plain(raft, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0");
-    assertFalse(settings.length() > 3 && settings.charAt(3) == 4, settings);
+    // A node would get a greeting. This caller gets nothing, or an alert of TLS.
+    String greeting = plain(raft, "RKVLINK1 and no handshake");
+    assertTrue(greeting.isEmpty() || greeting.charAt(0) == 21, greeting);
   }
 
   private static String plain(int port, String text) throws IOException {
