@@ -116,7 +116,9 @@ final class LoginTest {
 
   @Test
   void aTokenIsRenewedBeforeItExpires() {
-    clockLag.set(Duration.ofHours(1).minusSeconds(1)); // new tokens expire in a second
+    // New tokens expire in five seconds. That must outlast a slow first login: the client takes a
+    // token that arrives expired for a sign of a wrong clock, and keeps it until it is rejected.
+    clockLag.set(Duration.ofHours(1).minusSeconds(5));
     try (RaftKvClient client = builder(PASSWORD).build()) {
       Polling.await(
           () -> client.put("k", "v").version() > 0 && logins() >= 2, "the token is renewed");
