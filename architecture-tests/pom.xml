@@ -11,6 +11,7 @@
   <name>RaftKV architecture tests</name>
 
   <properties>
+    <maven.install.skip>true</maven.install.skip>
     <!-- With -Draftkv.rewrite=true, the tests overwrite golden files and pictures with the current results. -->
     <raftkv.rewrite>false</raftkv.rewrite>
     <raftkv.report.skip>${skipTests}</raftkv.report.skip>

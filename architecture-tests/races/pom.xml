@@ -10,6 +10,8 @@
   <artifactId>raftkv-race-tests</artifactId>
   <name>RaftKV race tests</name>
 
+  <properties><maven.install.skip>true</maven.install.skip></properties>
+
   <dependencies>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-raft</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-testkit</artifactId><scope>test</scope></dependency>

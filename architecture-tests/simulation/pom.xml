@@ -11,6 +11,7 @@
   <name>RaftKV simulation</name>
 
   <properties>
+    <maven.install.skip>true</maven.install.skip>
     <!-- The simulator runs virtual threads itself, and abandons those of a crashed node. -->
     <brief.jvm>-XX:+UseSerialGC -Xms1g ${slow.jit} --add-opens java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false</brief.jvm>
   </properties>

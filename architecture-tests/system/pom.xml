@@ -10,6 +10,8 @@
   <artifactId>raftkv-system-tests</artifactId>
   <name>RaftKV system tests</name>
 
+  <properties><maven.install.skip>true</maven.install.skip></properties>
+
   <dependencies>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bootstrap</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-history</artifactId><scope>test</scope></dependency>

@@ -11,6 +11,7 @@
   <name>RaftKV operator tests</name>
 
   <properties>
+    <maven.install.skip>true</maven.install.skip>
     <!-- The version of the Kubernetes client that the operator uses. -->
     <kubernetes-model.version>7.8.0</kubernetes-model.version>
     <!-- The distributions that play the images raftkv and raftkv-operator. -->
