@@ -9,7 +9,10 @@ public final class BatchFormat {
   /** The format of 2.0.0: fingerprints of requests, holders of leases, and tenancies. */
   public static final int THIRTEENTH = 13;
 
-  public static final int NEWEST = THIRTEENTH;
+  /** The other format of 2.0.0: writes that spare the keys of locks. */
+  public static final int FOURTEENTH = 14;
+
+  public static final int NEWEST = FOURTEENTH;
 
   private BatchFormat() {}
 

@@ -22,7 +22,6 @@ import io.raftkv.domain.command.TxnTree.Write;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
-import io.raftkv.domain.mvcc.KeyEntry;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -188,10 +187,5 @@ public final class KeyLocks implements Locks {
                     revision ->
                         new Contender(first.key(), first.lease(), first.token(), revision, value),
                     LockReply.Lost::new));
-  }
-
-  /** Returns whether the key holds a lock, or waits for one. */
-  public static boolean isContender(KeyEntry entry) {
-    return LockQueueReader.nameOf(entry) != null;
   }
 }

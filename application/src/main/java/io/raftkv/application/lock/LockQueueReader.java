@@ -5,20 +5,18 @@ import io.raftkv.application.api.kv.PageQuery;
 import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.api.kv.ReadFailure;
-import io.raftkv.application.api.lock.Locks;
 import io.raftkv.application.api.lock.Locks.Contender;
 import io.raftkv.application.api.lock.Locks.Queue;
 import io.raftkv.application.port.Scheduler;
-import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.LockKeys;
 import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.mvcc.KeyEntry;
 import io.raftkv.domain.mvcc.VersionedValue;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -57,21 +55,12 @@ final class LockQueueReader {
     return joined(name.toByteArray(), "/");
   }
 
-  /**
-   * Returns the name for which a key contends, or null if it is an ordinary key. The key must be
-   * attached to the lease that it names, because ordinary keys such as users/42 have the same form.
-   */
+  /** Returns the name for which a key contends, or null if it is an ordinary key. */
   static @Nullable Key nameOf(KeyEntry entry) {
     long lease = entry.versioned().lease();
-    if (lease == Command.NO_LEASE) {
-      return null;
-    }
-    int length = entry.key().size() - 1 - Long.toString(lease, 16).length();
-    if (length < 1) {
-      return null;
-    }
-    Key name = Key.wrap(Arrays.copyOf(entry.key().toByteArray(), length));
-    return Locks.key(name, lease).equals(entry.key()) ? name : null;
+    return LockKeys.isContender(entry.key(), lease)
+        ? Key.wrap(entry.key().copyOf(entry.key().size() - 1 - Long.toString(lease, 16).length()))
+        : null;
   }
 
   private static byte[] joined(byte[] start, String end) {

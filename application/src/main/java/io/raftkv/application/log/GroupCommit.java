@@ -85,8 +85,8 @@ public final class GroupCommit {
       Executor loop,
       CompletableFuture<WriteReply> reply) {
 
-    boolean hasFingerprint() {
-      return command.withoutFingerprint().format() < command.format();
+    boolean hasOlderForm() {
+      return command.forOldestRelease().format() < command.format();
     }
 
     Pending with(Command other) {
@@ -268,8 +268,8 @@ public final class GroupCommit {
     boolean isUnfit = isTooNew || why == Refusal.TOO_LARGE;
     if (isUnfit && pending.size() > 1) {
       pending.forEach(this::sendAlone); // only some of the commands may be too new, or too large
-    } else if (isTooNew && first.hasFingerprint()) {
-      sendAlone(first.with(first.command().withoutFingerprint())); // it is then applied as in 1.3.0
+    } else if (isTooNew && first.hasOlderForm()) {
+      sendAlone(first.with(first.command().forOldestRelease())); // it is then applied as in 1.3.0
     } else if (why == Refusal.TOO_LARGE && first.command() instanceof Command.Labeled labeled) {
       sendAlone(first.with(labeled.command())); // no write fails because of its label
     } else if (appended == null) {

@@ -142,19 +142,19 @@ final class NamespacedStore implements KeyValueStore {
         .thenApply(
             reply ->
                 reply instanceof ChangesReply.Rows rows
-                    ? rows.map(row -> row.withKey(namespace.toCaller(row.key())))
+                    ? rows.map(row -> row.with(namespace.toCaller(row.key()), this::toCaller))
                     : reply);
   }
 
   private CompletableFuture<RevisionReply> forward(KvRequest.ReadRevision read) {
     return store
         .execute(read.withRanges(namespace.toStore(read.ranges())))
-        .thenApply(
-            reply ->
-                reply instanceof RevisionReply.Part(var before, var after, long next)
-                    ? new RevisionReply.Part(
-                        namespace.toCaller(before), namespace.toCaller(after), next)
-                    : reply);
+        .thenApply(reply -> reply instanceof RevisionReply.Part part ? toCaller(part) : reply);
+  }
+
+  private RevisionReply.Part toCaller(RevisionReply.Part part) {
+    return new RevisionReply.Part(
+        namespace.toCaller(part.before()), namespace.toCaller(part.after()), part.next());
   }
 
   private CompletableFuture<RangeDeletionReply> forward(KvRequest.DeleteRange delete) {

@@ -57,7 +57,14 @@ public record TenancyStore(KeyValueStore store, Tenancy tenancy, Supplier<ShardM
           request.futureOf(list, store.execute(list).thenApply(this::ownChanges));
       case KvRequest.ReadRevision read ->
           request.futureOf(
-              read, store.execute(read).thenApply(reply -> ownEntries(reply, read.revision())));
+              read,
+              store
+                  .execute(read)
+                  .thenApply(
+                      reply ->
+                          reply instanceof RevisionReply.Part part
+                              ? ownEntries(part, read.revision())
+                              : reply));
       case KvRequest.ListSizes list ->
           request.futureOf(list, store.execute(list).thenApply(this::ownSizes));
       case KvRequest.Txn txn when txn.id() != null -> request.futureOf(txn, write(txn));
@@ -215,18 +222,22 @@ public record TenancyStore(KeyValueStore store, Tenancy tenancy, Supplier<ShardM
   private ChangesReply ownChanges(ChangesReply reply) {
     return reply instanceof ChangesReply.Rows(var rows, var next, long droppedMillis)
         ? new ChangesReply.Rows(
-            rows.stream().filter(row -> isOwn(row.key(), row.position().revision())).toList(),
+            rows.stream()
+                .filter(row -> isOwn(row.key(), row.position().revision()))
+                .map(
+                    row -> row.with(row.key(), part -> ownEntries(part, row.position().revision())))
+                .toList(),
             next,
             droppedMillis)
         : reply;
   }
 
-  private RevisionReply ownEntries(RevisionReply reply, long revision) {
+  private RevisionReply.Part ownEntries(RevisionReply.Part part, long revision) {
     Predicate<KeyEntry> isOwn = entry -> isOwn(entry.key(), revision);
-    return reply instanceof RevisionReply.Part(var before, var after, long next)
-        ? new RevisionReply.Part(
-            before.stream().filter(isOwn).toList(), after.stream().filter(isOwn).toList(), next)
-        : reply;
+    return new RevisionReply.Part(
+        part.before().stream().filter(isOwn).toList(),
+        part.after().stream().filter(isOwn).toList(),
+        part.next());
   }
 
   private SizesReply ownSizes(SizesReply reply) {

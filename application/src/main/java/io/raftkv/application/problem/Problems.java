@@ -406,6 +406,12 @@ public final class Problems {
               "no more idempotency keys can be remembered now; retry later, or without one; if this"
                   + " lasts, use client/sequence with one client name for each process");
       case Outcome.LeaseNotFound _ -> leaseNotFound();
+      case Outcome.KeyOfLock _ ->
+          new Problem(
+              Kind.CONFLICT,
+              "key_of_lock",
+              "a key that is named NAME/LEASE and has that lease belongs to a lock, so a write cannot"
+                  + " give it that lease or take it away; keep the key's lease, or delete the key first");
       case Outcome.LeaseExists _ ->
           new Problem(
               Kind.CONFLICT,

@@ -7,9 +7,11 @@ import io.raftkv.application.api.kv.ChangesReply.Row;
 import io.raftkv.application.api.kv.ChangesReply.Rows;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.ReadFailure;
+import io.raftkv.application.api.kv.RevisionReply;
 import io.raftkv.domain.history.DamagedHistoryException;
 import io.raftkv.domain.history.HistoryRecord;
 import io.raftkv.domain.history.PastKeys;
+import io.raftkv.domain.label.ChangeLabel;
 import io.raftkv.domain.mvcc.Changes;
 import io.raftkv.domain.mvcc.KeyChange;
 import java.util.ArrayList;
@@ -31,6 +33,8 @@ final class ChangesScan {
 
   private final KvRequest.ListChanges request;
   private final List<Row> rows = new ArrayList<>();
+  private final PartBuilder versions = new PartBuilder();
+  private boolean hasAllVersions = true;
   private @Nullable Row counting;
   private @Nullable Position counted;
   private boolean hasMore;
@@ -108,6 +112,7 @@ final class ChangesScan {
       endRow();
       hasMore =
           rows.size() >= request.limit()
+              || !hasAllVersions
               || readBytes >= READ_BYTES_MAX
               || keyBytes >= ChangesReply.KEY_BYTES_MAX;
       if (hasMore) {
@@ -116,6 +121,9 @@ final class ChangesScan {
     }
     KeyChange change = changes.changes().getFirst();
     count(changes, change);
+    if (request.withVersions() && isSelected(changes.revision(), changes.label())) {
+      hasAllVersions = hasAllVersions && versions.add(change);
+    }
     long passed = Math.max(1, lastPosition - piece.from().position());
     lastPosition = piece.from().position();
     readBytes += Math.min(BLOCK_BYTES, passed * (CHANGE_BYTES + change.approximateBytes()));
@@ -142,7 +150,13 @@ final class ChangesScan {
             changes.author(),
             null,
             null,
-            changes.label());
+            changes.label(),
+            null);
+  }
+
+  private boolean isSelected(long revision, @Nullable ChangeLabel label) {
+    ChangeSelection only = request.only();
+    return only == null || only.contains(0, revision, label);
   }
 
   private void endRow() {
@@ -152,11 +166,11 @@ final class ChangesScan {
     }
     counting = null;
     counted = row.position();
-    ChangeSelection only = request.only();
+    RevisionReply.Part all = request.withVersions() && hasAllVersions ? versions.take(0) : null;
     boolean mayBeLarge =
         row.isBulkDelete() || row.change() != null || row.keys() >= request.keysMin();
-    if (mayBeLarge && (only == null || only.contains(0, row.position().revision(), row.label()))) {
-      rows.add(row);
+    if (mayBeLarge && isSelected(row.position().revision(), row.label())) {
+      rows.add(all == null ? row : row.withVersions(all));
       keyBytes += row.key().size() + (row.label() == null ? 0 : row.label().approximateBytes());
     }
   }

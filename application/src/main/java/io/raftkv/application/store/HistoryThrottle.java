@@ -227,6 +227,7 @@ final class HistoryThrottle {
       case Command.Batch batch -> overwrittenBytes(batch.changes());
       case Command.Txn txn ->
           Math.max(overwrittenBytes(txn.then()), overwrittenBytes(txn.otherwise()));
+      case Command.SparingLocks(Command.KeyCommand inner) -> overwrittenBytes(inner);
       case Command.SingleKey _, Command.DeleteRange _, Command.OrderedTxn _ -> 0;
     };
   }

@@ -19,11 +19,6 @@ import org.jspecify.annotations.Nullable;
  * disk, the part in the heap has a limit of its own. Thread-safe.
  */
 final class Quota {
-  /**
-   * The memory for the keys that the largest deletion unpacks. Packing saves nothing before it has
-   * saved this much, which protects small heaps.
-   */
-  private static final long UNPACKED_BYTES_MAX = 24 << 20;
 
   /** Requests with UUIDs may take one of so many parts of a quota. */
   private static final int UUID_PARTS = 4;
@@ -66,7 +61,8 @@ final class Quota {
 
   private long usedHeap() {
     long saved = MemoryEstimate.mostSavedByPacking(state.keySpace(), state.view().keys());
-    return Math.min(state.bytes(), state.heapBytes() + Math.min(saved, UNPACKED_BYTES_MAX))
+    return Math.min(
+            state.bytes(), state.heapBytes() + Math.min(saved, MemoryEstimate.UNPACKED_BYTES_MAX))
         + state.requestBytes();
   }
 

@@ -35,6 +35,7 @@ import io.raftkv.application.port.log.ReadBarrier;
 import io.raftkv.application.shard.rpc.RequestContext;
 import io.raftkv.application.trace.RequestTrace;
 import io.raftkv.application.txn.OrderedTxnValidator;
+import io.raftkv.domain.BatchFormat;
 import io.raftkv.domain.access.AuthContext;
 import io.raftkv.domain.access.Principal;
 import io.raftkv.domain.access.Resolution;
@@ -285,7 +286,11 @@ public final class ReplicatedStore implements KeyValueStore {
     if (!isOpen()) {
       return CompletableFuture.completedFuture(new WriteReply.Refused(Refusal.RECOVERING));
     }
-    Command idempotent = id == null ? command : new Command.Idempotent(id, command, fence);
+    Command sparing =
+        Command.SparingLocks.isNeededBy(command) && commonFormat() >= BatchFormat.FOURTEENTH
+            ? new Command.SparingLocks((Command.KeyCommand) command)
+            : command;
+    Command idempotent = id == null ? sparing : new Command.Idempotent(id, sparing, fence);
     Command sent =
         authContext == null ? idempotent : new Command.Authenticated(authContext, idempotent);
 
@@ -411,7 +416,7 @@ public final class ReplicatedStore implements KeyValueStore {
                   () -> txnWrites(txn.id()).run(txn.transaction())));
       case KvRequest.OrderedTxn txn -> request.futureOf(txn, runOrdered(txn));
       case KvRequest.DeleteRange delete ->
-          request.futureOf(delete, deleteInSteps(delete.deletion(), delete.id()));
+          request.futureOf(delete, runDeletion(delete.deletion(), delete.id()));
       case KvRequest.Compact compact ->
           request.futureOf(
               compact, submitCompaction(compact.revision()).thenCompose(this::appliedHere));
@@ -451,22 +456,23 @@ public final class ReplicatedStore implements KeyValueStore {
                 : txnWrites(request.id()).run(transaction));
   }
 
-  private CompletableFuture<RangeDeletionReply> deleteInSteps(
+  private CompletableFuture<RangeDeletionReply> runDeletion(
       RangeDeletion deletion, @Nullable RequestId id) {
     ReplicatedStore writer =
         deletion.atOnceKeys() > 0
             ? this
             : new ReplicatedStore(base, authContext, trace, labels().forSteps(label), nextEpoch);
-    return new ChunkedDelete(
-            deletion, command -> writer.submitStep(command, id, deletion.partOf()), this::readPage)
-        .begin()
+    return new GroupDeletion(deletion, this::readPage)
+        .run(command -> writer.submitPart(command, id, deletion.partOf()))
         .thenApply(counts::counted);
   }
 
-  /** Proposes a step of a deletion. That of a part has a fence. */
-  private CompletableFuture<WriteReply> submitStep(
-      Command step, @Nullable RequestId id, @Nullable RequestId partOf) {
-    return partOf == null ? submit(step, id) : submit(step, id, new Fence(nextEpoch, partOf));
+  /** Proposes a deletion. One that is a part of a deletion over shards has a fence. */
+  private CompletableFuture<WriteReply> submitPart(
+      Command deletion, @Nullable RequestId id, @Nullable RequestId partOf) {
+    return partOf == null
+        ? submit(deletion, id)
+        : submit(deletion, id, new Fence(nextEpoch, partOf));
   }
 
   /**

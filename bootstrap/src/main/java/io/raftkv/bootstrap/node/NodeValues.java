@@ -16,6 +16,7 @@ import io.raftkv.bootstrap.config.StoreBudget;
 import io.raftkv.bootstrap.logging.Log4jServerLog;
 import io.raftkv.bootstrap.time.SystemScheduler;
 import io.raftkv.domain.key.StoredValue;
+import io.raftkv.domain.mvcc.MemoryEstimate;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.nio.file.Path;
@@ -28,9 +29,6 @@ import org.apache.logging.log4j.Logger;
 @Singleton
 public final class NodeValues implements StoredValues {
   private static final Logger LOG = LogManager.getLogger(NodeValues.class);
-
-  /** Below this size, the place of a value on disk would save too little memory. */
-  private static final int THRESHOLD_BYTES = 1 << 10;
 
   private static final int FILE_BYTES_MAX = 64 << 20;
   private static final int FILE_BYTES_MIN = 1 << 20;
@@ -59,7 +57,7 @@ public final class NodeValues implements StoredValues {
             ? ValueEnvironment.off()
             : new ValueEnvironment(
                 new ValueOptions(
-                    THRESHOLD_BYTES,
+                    MemoryEstimate.DISK_FROM_BYTES,
                     Math.clamp(budget.diskShareBytes() / FILES_MIN, FILE_BYTES_MIN, FILE_BYTES_MAX),
                     budget.historyDivisor(),
                     heap.limit(Buffer.UNWRITTEN_VALUES),

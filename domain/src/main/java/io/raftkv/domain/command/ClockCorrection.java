@@ -44,6 +44,8 @@ public record ClockCorrection(long millis) {
           new Command.Idempotent(id, correct(retried), fence);
       case Command.Authenticated(var authContext, Command inner) ->
           new Command.Authenticated(authContext, correct(inner));
+      case Command.SparingLocks(Command inner) ->
+          new Command.SparingLocks((Command.KeyCommand) correct(inner));
       case Command.Labeled(var label, var author, Command inner) ->
           new Command.Labeled(label, author, correct(inner));
       case Command.ChangeAccess(AccessChange change) -> new Command.ChangeAccess(correct(change));

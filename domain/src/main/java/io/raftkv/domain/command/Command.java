@@ -8,6 +8,7 @@ import io.raftkv.domain.access.AuthContext;
 import io.raftkv.domain.access.LeaseOwner;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.LockKeys;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.label.ChangeLabel;
 import io.raftkv.domain.shard.ShardCommand;
@@ -425,15 +426,63 @@ public sealed interface Command {
     }
   }
 
-  /** Returns the same command for nodes that know no fingerprints of requests. */
-  default Command withoutFingerprint() {
+  /**
+   * A command that fails if it would take a {@linkplain LockKeys contender} off its lease, or make
+   * an existing key a contender. Either would keep the key's creation revision, which is a fencing
+   * token, and change who holds the lock. Two tokens would then pass.
+   */
+  record SparingLocks(KeyCommand command) implements KeyCommand, Wrapper {
+    /** Rejects a second wrapper. */
+    public SparingLocks {
+      if (command instanceof SparingLocks) {
+        throw new IllegalArgumentException("a command spares locks only once");
+      }
+    }
+
+    /** Returns whether the command writes a key that has the name of a contender. */
+    public static boolean isNeededBy(Command command) {
+      return switch (command) {
+        case Put put -> LockKeys.leaseNamedBy(put.key()) != NO_LEASE;
+        case Batch _, Txn _, OrderedTxn _ ->
+            KeyAccess.of(command)
+                .filter(access -> access.action() == Action.WRITE_KEYS)
+                .map(access -> access.range().soleKey())
+                .anyMatch(key -> key != null && LockKeys.leaseNamedBy(key) != NO_LEASE);
+        default -> false;
+      };
+    }
+
+    @Override
+    public Stream<KeyAccess> accesses() {
+      return command.accesses();
+    }
+
+    @Override
+    public int keysWritten() {
+      return command.keysWritten();
+    }
+
+    @Override
+    public int sizeBytes() {
+      return 16 + command.sizeBytes();
+    }
+
+    @Override
+    public int format() {
+      return BatchFormat.FOURTEENTH;
+    }
+  }
+
+  /** Returns the same command without the protections that the {@link OldestRelease} lacks. */
+  default Command forOldestRelease() {
     return switch (this) {
       case Labeled(var label, var author, Command inner) ->
-          new Labeled(label, author, inner.withoutFingerprint());
+          new Labeled(label, author, inner.forOldestRelease());
       case Authenticated(var sender, Command inner) ->
-          new Authenticated(sender, inner.withoutFingerprint());
+          new Authenticated(sender, inner.forOldestRelease());
       case Idempotent(RequestId id, Command inner, Fence fence) ->
           new Idempotent(id.withFingerprint(RequestId.NO_FINGERPRINT), inner, fence);
+      case SparingLocks(KeyCommand inner) -> inner;
       case TwoPhaseOp(TwoPhaseCommand step) -> new TwoPhaseOp(step.withoutFingerprint());
       default -> this;
     };

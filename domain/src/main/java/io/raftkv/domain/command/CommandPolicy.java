@@ -25,6 +25,7 @@ public final class CommandPolicy {
   public static Decision decide(
       Principal caller, Command command, AuthState authState, LongFunction<Iterable<Key>> leased) {
     return switch (command) {
+      case Command.SparingLocks(Command inner) -> decide(caller, inner, authState, leased);
       // A transaction that only compares changes nothing, so it needs no right to write.
       case Command.Txn _, Command.OrderedTxn _ ->
           KeyAccess.decide(caller.rights(), KeyAccess.of(command));

@@ -144,6 +144,9 @@ public sealed interface Outcome {
   /** The command names a lease that does not exist. Nothing was changed. */
   record LeaseNotFound() implements Failure {}
 
+  /** The command is a {@link Command.SparingLocks}, and would have changed a lock's queue. */
+  record KeyOfLock() implements Failure {}
+
   /**
    * Leases ended, by a revocation or because their time had run out.
    *

@@ -59,6 +59,7 @@ public final class DedupRules {
     int failed =
         outcome instanceof Outcome.PreconditionFailed first ? first.change() : Integer.MAX_VALUE;
     return switch (command) {
+      case Command.SparingLocks(Command.KeyCommand inner) -> fits(inner, outcome);
       case Command.Put _ -> outcome instanceof Outcome.Written || failed == 0;
       case Command.Delete _ -> outcome instanceof Outcome.Deleted || failed == 0;
       case Command.SetDeadline _ ->

@@ -12,10 +12,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.NavigableSet;
 import java.util.NoSuchElementException;
-import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +26,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HistoryReader {
   private static final int RECORDS_AHEAD = 256;
+
+  /** The number of index pages from which it may be cheaper to read the blocks themselves. */
+  private static final int MANY_PAGES = 8;
+
+  /** A walk through blocks goes on while one of so many changes is wanted. */
+  private static final int SPARSE_CHANGES = 16;
 
   private final ChangeHistory history;
   private final KeySpace keys;
@@ -313,25 +318,82 @@ public final class HistoryReader {
       }
     }
     for (IndexSegment segment : index.segments().reversed()) {
-      NavigableSet<Long> positions = new TreeSet<>();
-      if (segment.from() < end && segment.to() > first) {
-        // Many ranges may lie in one page, which is decoded only once.
-        wanted.parts().stream()
-            .flatMap(range -> segment.pagesOf(range, first).stream())
-            .filter(Collections.newSetFromMap(new IdentityHashMap<>())::add)
-            .forEach(
-                page ->
-                    entries(segment, page).stream()
-                        .filter(entry -> entry.position() >= first && wanted.contains(entry.key()))
-                        .forEach(entry -> positions.add(entry.position())));
-      }
-      for (long position : positions.headSet(end, false).reversed()) {
-        HistoryRecord piece = at(position);
-        if (piece == null || !shown.test(piece)) {
-          return;
-        }
+      long from = Math.max(first, segment.from());
+      long to = Math.min(end, segment.to());
+      if (from < to && !visitBack(segment, wanted, from, to, shown)) {
+        return;
       }
     }
+  }
+
+  /**
+   * Visits the wanted changes between two positions of a segment. Returns false to end the visit.
+   *
+   * <p>The index is ordered by keys, so it lists all changes of a large folder even if the visitor
+   * takes only a few. Page by page, that would take quadratic time. So the walk reads the blocks
+   * themselves for as long as they have many wanted keys.
+   */
+  private boolean visitBack(
+      IndexSegment segment,
+      KeyRanges wanted,
+      long from,
+      long to,
+      Predicate<HistoryRecord> visitor) {
+    // Many ranges may lie in one page, which is decoded only once.
+    List<HistoryPart.Page> pages =
+        wanted.parts().stream()
+            .flatMap(range -> segment.pagesOf(range, from).stream())
+            .filter(Collections.newSetFromMap(new IdentityHashMap<>())::add)
+            .toList();
+    for (long end = to; end > from; ) {
+      long start = from;
+      List<IndexEntry> dense = null;
+      HistoryBlock block = pages.size() < MANY_PAGES ? null : history.blockAt(end - 1);
+      if (block != null) {
+        dense = denseEntries(block, wanted);
+        start = dense == null ? from : Math.max(from, block.from().position());
+      }
+      Stream<IndexEntry> entries =
+          dense != null
+              ? dense.stream()
+              : pages.stream()
+                  .flatMap(page -> entries(segment, page).stream())
+                  .filter(entry -> wanted.contains(entry.key()));
+      if (!visitBack(entries, start, end, visitor)) {
+        return false;
+      }
+      end = start;
+    }
+    return true;
+  }
+
+  private boolean visitBack(
+      Stream<IndexEntry> entries, long from, long to, Predicate<HistoryRecord> visitor) {
+    long[] positions =
+        entries
+            .mapToLong(IndexEntry::position)
+            .filter(at -> at >= from && at < to)
+            .sorted()
+            .toArray();
+    for (int i = positions.length - 1; i >= 0; i--) {
+      HistoryRecord piece = at(positions[i]);
+      if (piece == null || !visitor.test(piece)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Returns the wanted changes of a block; null if they are few, or the block is damaged. */
+  private @Nullable List<IndexEntry> denseEntries(HistoryBlock block, KeyRanges wanted) {
+    List<IndexEntry> found = new ArrayList<>();
+    try {
+      IndexEntry.collect(decode(block), wanted::contains, found::add);
+    } catch (DamagedHistoryException _) {
+      return null; // the index tells whether the block is needed
+    }
+    long changes = block.to().position() - block.from().position();
+    return (long) found.size() * SPARSE_CHANGES < changes ? null : found;
   }
 
   /**

@@ -25,7 +25,7 @@ public final class MemoryEstimate {
   private static final int PACKED_KEY_OVERHEAD_BYTES = 80;
 
   /** The memory for an entry of the {@link DeadlineIndex}. */
-  private static final int DEADLINE_OVERHEAD_BYTES = 80;
+  public static final int DEADLINE_OVERHEAD_BYTES = 80;
 
   /** The memory for a lease's objects, with those that the leader needs to measure its time. */
   public static final int LEASE_BYTES = 250;
@@ -46,6 +46,15 @@ public final class MemoryEstimate {
 
   /** The memory that a value on disk takes for its location and its digest. */
   private static final int STORED_VALUE_BYTES = 72;
+
+  /**
+   * The memory for the keys that the largest deletion unpacks. For a quota, packing saves nothing
+   * before it has saved this much, which protects small heaps.
+   */
+  public static final long UNPACKED_BYTES_MAX = 24 << 20;
+
+  /** The size from which a value lies on disk. Below it, that would save too little memory. */
+  public static final int DISK_FROM_BYTES = 1 << 10;
 
   private MemoryEstimate() {}
 
@@ -102,7 +111,8 @@ public final class MemoryEstimate {
         + savedByDisk(put.value(), threshold);
   }
 
-  private static long savedByPacking(Key key, long deadlineMillis, long lease) {
+  /** Returns the memory that a key saves if it can be packed, apart from its shared prefix. */
+  public static long savedByPacking(Key key, long deadlineMillis, long lease) {
     return SortedKeys.packs(key, deadlineMillis, lease)
         ? KEY_OVERHEAD_BYTES - PACKED_KEY_OVERHEAD_BYTES
         : 0;
@@ -113,7 +123,8 @@ public final class MemoryEstimate {
     return count * (KEY_OVERHEAD_BYTES - PACKED_KEY_OVERHEAD_BYTES) + keys.sharedKeyBytes();
   }
 
-  private static long savedByDisk(Value value, int threshold) {
+  /** Returns the memory that a value saves if those from the threshold on lie on disk. */
+  public static long savedByDisk(Value value, int threshold) {
     return value.size() < threshold ? 0 : ofValue(value.size()) - STORED_VALUE_BYTES;
   }
 

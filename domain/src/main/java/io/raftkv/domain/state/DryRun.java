@@ -65,7 +65,8 @@ public final class DryRun {
           was.lease());
     }
     machine.install(loader, new AppliedState(0, 0, before, loader.keys(), 0, loader.hash()));
-    outcome = machine.apply(new LogEntry(1, new CommandBatch(0, List.of(command)))).getFirst();
+    Command sparing = new Command.SparingLocks((Command.KeyCommand) command);
+    outcome = machine.apply(new LogEntry(1, new CommandBatch(0, List.of(sparing)))).getFirst();
   }
 
   /** Returns the outcome. Its revision counts only in {@link #keySpace}. */
@@ -128,7 +129,7 @@ public final class DryRun {
           txn.branches().chosen(((Outcome.OrderedTxnApplied) outcome).path()).stream()
               .map(this::ofWrite);
       case Command.DeleteRange delete -> delete.ranges().stream().map(Mutation.Delete::new);
-      case Command.SingleKey _ -> Stream.of(); // it never spans shards
+      case Command.SingleKey _, Command.SparingLocks _ -> Stream.of(); // neither spans shards
     };
   }
 

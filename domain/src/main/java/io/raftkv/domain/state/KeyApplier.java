@@ -20,6 +20,7 @@ import io.raftkv.domain.history.Mark;
 import io.raftkv.domain.history.PastKeys;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.LockKeys;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.label.ChangeLabel;
 import io.raftkv.domain.lease.Lease;
@@ -70,6 +71,7 @@ final class KeyApplier {
   private @Nullable UUID author; // of the current command
   private @Nullable ChangeLabel label; // of the current command
   private final List<BulkChanges> removedInBulk = new ArrayList<>(); // by the current command
+  private boolean sparesLocks; // the current command
   private int sliceKeys = Integer.MAX_VALUE;
   private long writtenKeys; // since the last cleanup
   private long revision;
@@ -367,8 +369,9 @@ final class KeyApplier {
     if (!Conditions.hold(put.precondition(), current)) {
       return preconditionFailed(0, current);
     }
-    if (namesUnknownLease(put)) {
-      return new Outcome.LeaseNotFound();
+    Outcome failure = leaseFailure(put.key(), put.lease());
+    if (failure != null) {
+      return failure;
     }
     revision++;
     return new Outcome.Written(revision, write(put, newest));
@@ -400,8 +403,9 @@ final class KeyApplier {
       writes = writes || writes(change);
       position++;
     }
-    if (batch.changes().stream().anyMatch(this::namesUnknownLease)) {
-      return new Outcome.LeaseNotFound();
+    Outcome failure = leaseFailure(batch.changes());
+    if (failure != null) {
+      return failure;
     }
     if (writes) {
       revision++;
@@ -414,8 +418,9 @@ final class KeyApplier {
   Outcome txn(Command.Txn txn) {
     boolean succeeded = txn.comparisons().stream().allMatch(this::holds);
     List<Command.Change> changes = succeeded ? txn.then() : txn.otherwise();
-    if (changes.stream().anyMatch(this::namesUnknownLease)) {
-      return new Outcome.LeaseNotFound();
+    Outcome failure = leaseFailure(changes);
+    if (failure != null) {
+      return failure;
     }
     if (changes.stream().anyMatch(this::writes)) {
       revision++;
@@ -423,14 +428,39 @@ final class KeyApplier {
     return new Outcome.TxnApplied(revision, succeeded, applyAll(changes));
   }
 
-  /** Returns whether the change would attach its key to a lease that does not exist. */
-  private boolean namesUnknownLease(Command.Change change) {
-    return change instanceof Command.Put put && lacksLease(put.lease());
+  /** Returns why one of the puts cannot give its key its lease; null if all can. */
+  private @Nullable Outcome leaseFailure(List<Command.Change> changes) {
+    Outcome failure = null;
+    for (int i = 0; failure == null && i < changes.size(); i++) {
+      failure =
+          changes.get(i) instanceof Command.Put put ? leaseFailure(put.key(), put.lease()) : null;
+    }
+    return failure;
   }
 
   /** Returns whether this is the id of a lease that does not exist. */
   boolean lacksLease(long lease) {
     return lease != Command.NO_LEASE && leases().get(lease) == null;
+  }
+
+  /** Returns why the key cannot get this lease, which may be none; null if it can. */
+  @Nullable Outcome leaseFailure(Key key, long lease) {
+    if (lacksLease(lease)) {
+      return new Outcome.LeaseNotFound();
+    }
+    VersionedValue current = sparesLocks ? live(keySpace.newest(key)) : null;
+    return current != null
+            && LockKeys.isContender(key, current.lease()) != LockKeys.isContender(key, lease)
+        ? new Outcome.KeyOfLock()
+        : null;
+  }
+
+  /** Applies the command within a {@link Command.SparingLocks}. */
+  Outcome sparingLocks(Supplier<Outcome> command) {
+    sparesLocks = true;
+    Outcome outcome = command.get();
+    sparesLocks = false;
+    return outcome;
   }
 
   /** Returns whether the change by itself would create a new version. */

@@ -34,7 +34,7 @@ final class OrderedTxnApplier {
     BitSet inBulk = new BitSet();
     boolean changes = false;
     boolean lacksKey = false;
-    boolean lacksLease = false;
+    Outcome leaseFailure = null;
     for (TxnTree.Write write : path.writes()) {
       boolean isPut = write instanceof TxnTree.Write.Put; // needs no search for its key
       long bulkKeys = applier.bulkKeys(write, path);
@@ -43,7 +43,7 @@ final class OrderedTxnApplier {
       List<KeyEntry> keys = isPut || bulkKeys > 0 ? List.of() : path.find(write.range());
       changes |= isPut || bulkKeys > 0 || !keys.isEmpty();
       lacksKey |= write instanceof TxnTree.Write.Rewrite && keys.isEmpty();
-      lacksLease |= keyApplier.lacksLease(lease(write));
+      leaseFailure = leaseFailure == null ? applier.leaseFailure(write) : leaseFailure;
       found.add(keys);
     }
     if (path.hasTooManyKeys()) {
@@ -52,8 +52,8 @@ final class OrderedTxnApplier {
     if (lacksKey) {
       return new Outcome.KeyNotFound();
     }
-    if (lacksLease) {
-      return new Outcome.LeaseNotFound();
+    if (leaseFailure != null) {
+      return leaseFailure;
     }
     if (changes) {
       keyApplier.beginRevision();
@@ -87,12 +87,13 @@ final class OrderedTxnApplier {
     return isBulk ? keys : 0;
   }
 
-  private static long lease(TxnTree.Write write) {
+  private @Nullable Outcome leaseFailure(TxnTree.Write write) {
     return switch (write) {
-      case TxnTree.Write.Put(Command.Put put) -> put.lease();
-      case TxnTree.Write.Rewrite(Key _, Value _, TxnTree.Lifetime lifetime) when lifetime != null ->
-          lifetime.lease();
-      case TxnTree.Write _ -> Command.NO_LEASE;
+      case TxnTree.Write.Put(Command.Put put) -> keyApplier.leaseFailure(put.key(), put.lease());
+      case TxnTree.Write.Rewrite(Key key, Value _, TxnTree.Lifetime lifetime)
+          when lifetime != null ->
+          keyApplier.leaseFailure(key, lifetime.lease());
+      case TxnTree.Write _ -> null;
     };
   }
 

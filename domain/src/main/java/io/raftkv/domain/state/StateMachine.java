@@ -526,6 +526,7 @@ public final class StateMachine {
       case Command.Idempotent idempotent -> idempotent(idempotent, null);
       case Command.Authenticated authenticated -> applyAuthenticated(authenticated);
       case Command.Labeled labeled -> apply(labeled.command());
+      case Command.SparingLocks(Command inner) -> keys.sparingLocks(() -> apply(inner));
       case Command.ChangeAccess(AccessChange change) -> changeAccess(change, false);
       case Command.Expire expire -> keys.expire(expire);
       case Command.SetStoreId(long id) -> {

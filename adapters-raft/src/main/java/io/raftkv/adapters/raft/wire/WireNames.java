@@ -163,6 +163,7 @@ final class WireNames {
           entry(Outcome.LeaseExists.class, "LeaseExists"),
           entry(Outcome.LeaseGranted.class, "LeaseGranted"),
           entry(Outcome.LeaseNotFound.class, "LeaseNotFound"),
+          entry(Outcome.KeyOfLock.class, "KeyOfLock"),
           entry(Outcome.LeasesEnded.class, "LeasesEnded"),
           entry(Outcome.OrderedTxnApplied.class, "OrderedTxnApplied"),
           entry(Outcome.PreconditionFailed.class, "PreconditionFailed"),

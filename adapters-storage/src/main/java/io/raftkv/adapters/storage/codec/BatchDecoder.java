@@ -83,6 +83,7 @@ public final class BatchDecoder {
       case BatchEncoder.IDEMPOTENT, BatchEncoder.FENCED_IDEMPOTENT, BatchEncoder.FINGERPRINTED ->
           idempotent(tag);
       case BatchEncoder.AUTHENTICATED -> authenticated();
+      case BatchEncoder.SPARING_LOCKS -> sparingLocks();
       case BatchEncoder.CHANGE_ACCESS -> new Command.ChangeAccess(AccessCodec.change(in));
       case BatchEncoder.EXPIRE -> {
         int count = count(3 + 8);
@@ -131,6 +132,19 @@ public final class BatchDecoder {
       times.add(new Command.LeaseTime(in.getLong(), in.getLong(), in.getLong()));
     }
     return times;
+  }
+
+  private Command sparingLocks() throws MalformedBatchException {
+    byte inner = in.get();
+    return switch (inner) {
+      case BatchEncoder.PUT,
+          BatchEncoder.PUT_LEASED,
+          BatchEncoder.BATCH,
+          BatchEncoder.TXN,
+          BatchEncoder.ORDERED_TXN ->
+          new Command.SparingLocks((Command.KeyCommand) command(inner));
+      default -> throw malformed("a command that writes no key, but spares locks");
+    };
   }
 
   private Command authenticated() throws MalformedBatchException {

@@ -45,6 +45,8 @@ public final class BatchEncoder {
   /** Stands before the tag of an idempotent command, with the fingerprint behind it. */
   static final byte FINGERPRINTED = 39;
 
+  static final byte SPARING_LOCKS = 40;
+
   static final byte NONE = 0;
   static final byte EXISTS = 1;
   static final byte ABSENT = 2;
@@ -88,6 +90,7 @@ public final class BatchEncoder {
               AccessCodec.size(authenticated.authContext()) + size(authenticated.command());
           case Command.Labeled(var label, var author, Command inner) ->
               LabelCodec.size(label) + (author == null ? 1 : 17) + size(inner);
+          case Command.SparingLocks(Command inner) -> size(inner);
           case Command.ChangeAccess access -> AccessCodec.size(access.change());
           case Command.Expire expire ->
               SequenceCodec.size(expire.expired(), expired -> KeyCodec.size(expired.key()) + 8);
@@ -173,6 +176,7 @@ public final class BatchEncoder {
       }
       case Command.ChangeAccess access ->
           AccessCodec.encode(access.change(), out.put(CHANGE_ACCESS));
+      case Command.SparingLocks(Command inner) -> encode(inner, out.put(SPARING_LOCKS));
       case Command.Internal own -> encode(own, out);
       case Command.GrantLease(long id, long timeToLive, LeaseOwner owner) -> {
         out.put(owner == null ? GRANT_LEASE : GRANT_OWNED_LEASE).putLong(id).putLong(timeToLive);

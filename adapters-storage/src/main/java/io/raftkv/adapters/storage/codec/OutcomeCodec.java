@@ -40,6 +40,7 @@ public final class OutcomeCodec {
   private static final byte SHARD_COMMAND_APPLIED = 31;
   private static final byte SHARD_COMMAND_REJECTED = 32;
   private static final byte NOT_PRIMARY = 40;
+  private static final byte KEY_OF_LOCK = 41;
 
   /** The size of an effect: the key's version, and whether the key existed. */
   private static final int EFFECT_BYTES = 9;
@@ -70,6 +71,7 @@ public final class OutcomeCodec {
           case Outcome.TooManyKeys _,
               Outcome.WrongShard _,
               Outcome.NotPrimary _,
+              Outcome.KeyOfLock _,
               Outcome.ShardCommandRejected _ ->
               0;
           case Outcome.ShardCommandApplied _ -> 9;
@@ -110,6 +112,7 @@ public final class OutcomeCodec {
       case Outcome.LeaseGranted _ -> out.put(LEASE_GRANTED);
       case Outcome.LeaseExists _ -> out.put(LEASE_EXISTS);
       case Outcome.LeaseNotFound _ -> out.put(LEASE_NOT_FOUND);
+      case Outcome.KeyOfLock _ -> out.put(KEY_OF_LOCK);
       case Outcome.LeasesEnded(long revision, int leases, int keys) ->
           out.put(LEASES_ENDED).putLong(revision).putInt(leases).putInt(keys);
       case Outcome.RangeDeleted(long revision, long keys, Key next) -> {
@@ -175,6 +178,7 @@ public final class OutcomeCodec {
       case LEASE_GRANTED -> new Outcome.LeaseGranted();
       case LEASE_EXISTS -> new Outcome.LeaseExists();
       case LEASE_NOT_FOUND -> new Outcome.LeaseNotFound();
+      case KEY_OF_LOCK -> new Outcome.KeyOfLock();
       case LEASES_ENDED -> new Outcome.LeasesEnded(in.getLong(), in.getInt(), in.getInt());
       case RANGE_DELETED ->
           new Outcome.RangeDeleted(

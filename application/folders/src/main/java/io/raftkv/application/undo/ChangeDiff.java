@@ -4,219 +4,215 @@ import io.raftkv.application.api.kv.ChangeSelection;
 import io.raftkv.application.api.kv.ChangesReply.Position;
 import io.raftkv.application.api.kv.ChangesReply.Row;
 import io.raftkv.application.api.kv.ChangesReply.Rows;
-import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.ReadConsistency;
-import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.application.api.kv.RevisionReply;
-import io.raftkv.application.undo.Diff.Difference;
+import io.raftkv.application.plan.Cursor;
+import io.raftkv.application.plan.Difference;
+import io.raftkv.application.plan.KeyRules;
+import io.raftkv.application.plan.Reads;
+import io.raftkv.application.plan.Target;
 import io.raftkv.application.undo.NetChanges.Net;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
-import io.raftkv.domain.label.ChangeId;
 import io.raftkv.domain.mvcc.VersionedValue;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.NavigableMap;
-import java.util.Set;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One page of the differences that some changes have made, as a plan for a {@link Revert}. Each key
- * is on one page, with its state before the first of the changes. A key that another write has
- * changed since then is a conflict. One that has its old state again is left out. For one request.
+ * The keys of some changes, each with its state before the first of them. A key that another write
+ * has changed since is skipped, and one that has its old state again is not listed. The pages
+ * follow the changes from the newest revision to the oldest.
  */
-public final class ChangeDiff {
-  /** The most parts of revisions, and pages of the list, to read for one page. */
-  private static final int READS_MAX = 100;
-
-  private final KeyValueStore store;
-  private final Executor worker;
+public final class ChangeDiff implements Target {
   private final KeyRange range;
   private final ChangeSelection selection;
-  private final List<Difference> found = new ArrayList<>();
-  private final Set<ChangeId> partly = new HashSet<>();
-  private boolean isAsWritten;
-  private boolean isIncomplete;
-  private long bytes;
-  private int reads;
-
-  /** The result of a comparison. */
-  public sealed interface Reply {}
+  private final boolean isAsWritten;
+  private @Nullable Place place; // of this page, and then of the next one
+  private @Nullable Survey survey; // only on the first page
+  private long firstRevision;
+  private boolean hasRemovals;
 
   /**
-   * The differences in some of the revisions. There may be none although more pages follow.
+   * A place in the selected revisions.
    *
-   * @param next where the next page begins; null on the last one
-   * @param isIncomplete whether the history may have dropped the first writes of a change
-   * @param partly the changes of which a revision is selected, but not the id
+   * @param offset as in {@link KvRequest.ReadRevision}; negative for the next revision before this
+   *     one
+   * @param key the first key to take there; null for all
    */
-  public record Page(
-      List<Difference> differences,
-      @Nullable Cursor next,
-      boolean isIncomplete,
-      Set<ChangeId> partly)
-      implements Reply {}
+  record Place(Position revision, long offset, @Nullable Key key) {
+    static final Place FIRST = before(Position.after(Long.MAX_VALUE));
 
-  /** The history or the present keys could not be read. */
-  public record Failed(ReadFailure why) implements Reply {}
+    static Place before(Position revision) {
+      return new Place(revision, -1, null);
+    }
 
-  /**
-   * A place in the selected revisions, which are read from the newest to the oldest.
-   *
-   * @param offset as in {@link KvRequest.ReadRevision}; negative after the whole revision
-   * @param done the number of keys of that part that earlier pages have had
-   */
-  public record Cursor(Position revision, long offset, int done) {
-    public static final Cursor FIRST = after(Position.after(Long.MAX_VALUE));
-
-    private static Cursor after(Position revision) {
-      return new Cursor(revision, -1, 0);
+    Place at(@Nullable Key first) {
+      return new Place(revision, offset, first);
     }
   }
 
-  /** Creates a comparison of the keys in a range. The worker may have to wait for the disk. */
-  public ChangeDiff(
-      KeyValueStore store, Executor worker, KeyRange range, ChangeSelection selection) {
-    this.store = store;
-    this.worker = worker;
+  /**
+   * Creates the target.
+   *
+   * @param isAsWritten whether to list all that the changes did, whatever has happened since
+   */
+  public ChangeDiff(Cursor from, KeyRange range, ChangeSelection selection, boolean isAsWritten) {
     this.range = range;
     this.selection = selection;
-  }
-
-  /**
-   * Sets whether the page has all that the changes did, whatever has happened to the keys since.
-   */
-  public ChangeDiff asWritten(boolean wanted) {
-    isAsWritten = wanted;
-    return this;
-  }
-
-  /** Returns the page that begins at the cursor. Call this once. */
-  public CompletableFuture<Reply> page(Cursor from) {
-    if (reads++ >= READS_MAX || found.size() > Diff.KEYS_MAX / 2) {
-      return end(from);
+    this.isAsWritten = isAsWritten;
+    if (!from.isFirst()) {
+      place =
+          new Place(
+              new Position(from.number(), from.number(), from.number()), from.number(), from.key());
+      firstRevision = from.number();
+      hasRemovals = from.flag();
     }
-    return from.offset() < 0 ? find(from.revision()) : read(from);
   }
 
-  private CompletableFuture<Reply> end(@Nullable Cursor next) {
-    return new Diff(store, worker)
-        .withObstacles(found)
-        .thenApply(all -> new Page(all, next, isIncomplete, partly));
+  /** Returns what the changes have done in the range; null on all pages but the first. */
+  public @Nullable Survey survey() {
+    return survey;
   }
 
-  private static CompletableFuture<Reply> failed(ReadFailure why) {
-    return CompletableFuture.completedFuture(new Failed(why));
+  /** Makes the next page the first one again. */
+  void rewind() {
+    place = Place.FIRST;
   }
 
-  /** Goes on with the next selected revision that has changed keys of the range. */
-  private CompletableFuture<Reply> find(Position before) {
-    return store
-        .execute(
-            new KvRequest.ListChanges(
-                List.of(range), before, 0, 1, 1, ReadConsistency.LINEARIZABLE, selection))
-        .thenComposeAsync(
-            reply ->
-                switch (reply) {
-                  case Rows rows -> take(rows);
-                  case ReadFailure why -> failed(why);
-                },
-            worker);
+  static KvRequest.ListChanges list(List<KeyRange> ranges, Position before, ChangeSelection only) {
+    return new KvRequest.ListChanges(
+        ranges, before, 0, 1, Reads.KEYS_MAX, ReadConsistency.LINEARIZABLE, only, true);
   }
 
-  private CompletableFuture<Reply> take(Rows rows) {
-    isIncomplete |= selection.ids().stream().anyMatch(id -> id.millis() <= rows.droppedMillis());
-    for (Row row : rows.rows()) {
-      Position at = row.position();
-      if (selection.contains(at.group(), at.revision(), row.label())) {
-        if (row.change() != null && !selection.ids().contains(row.change())) {
-          partly.add(row.change());
-        }
-        return read(new Cursor(at, 0, 0));
-      }
+  @Override
+  public CompletableFuture<List<List<Difference>>> compare(Reads reads, KeyRules rules) {
+    NetChanges net = new NetChanges(reads, selection);
+    return begin(reads)
+        .thenCompose(from -> from.offset < 0 ? list(reads, from, net) : read(reads, from, net))
+        .thenCompose(_ -> compare(reads, net))
+        .thenCompose(
+            found ->
+                isAsWritten
+                    ? CompletableFuture.completedFuture(found)
+                    : rules.apply(found, KeyRules.Job.KEYS))
+        .thenApply(all -> all.stream().map(List::of).toList());
+  }
+
+  private CompletableFuture<Place> begin(Reads reads) {
+    if (place != null) {
+      return CompletableFuture.completedFuture(place);
     }
-    return rows.next() == null ? end(null) : page(Cursor.after(rows.next()));
-  }
-
-  private CompletableFuture<Reply> read(Cursor at) {
-    Position revision = at.revision();
-    return store
-        .execute(
-            new KvRequest.ReadRevision(
-                List.of(range), revision.group(), revision.revision(), at.offset()))
-        .thenComposeAsync(
-            reply ->
-                switch (reply) {
-                  case RevisionReply.Part part -> follow(at, part);
-                  case ReadFailure why -> failed(why);
-                },
-            worker);
-  }
-
-  /** Follows the keys of a part through the other selected revisions, up to the present. */
-  private CompletableFuture<Reply> follow(Cursor at, RevisionReply.Part part) {
-    NavigableMap<Key, Net> own = NetChanges.of(part);
-    List<Key> all = List.copyOf(own.keySet());
-    all.stream().limit(at.done()).forEach(own::remove);
-    NetChanges net = new NetChanges(store, worker, selection, at.revision(), own);
-    List<Difference> differences = new ArrayList<>();
-    return net.read()
-        .thenCompose(
-            why ->
-                why == null
-                    ? compare(net.keys(), differences)
-                    : CompletableFuture.<@Nullable ReadFailure>completedFuture(why))
-        .thenCompose(
-            why -> {
-              if (why != null) {
-                return failed(why);
-              }
-              if (!add(differences)) {
-                return end(at);
-              }
-              Key cut = net.cut();
-              if (cut != null) {
-                return end(new Cursor(at.revision(), at.offset(), all.indexOf(cut)));
-              }
-              if (part.next() != 0) {
-                return end(new Cursor(at.revision(), part.next(), 0));
-              }
-              return selection.isSingle() ? end(null) : page(Cursor.after(at.revision()));
+    return Survey.of(reads, List.of(range), selection)
+        .thenApply(
+            found -> {
+              survey = found;
+              firstRevision = found.firstRevision();
+              hasRemovals = found.mayHaveRemoved();
+              return Place.FIRST;
             });
   }
 
-  private CompletableFuture<@Nullable ReadFailure> compare(
-      NavigableMap<Key, Net> keys, List<Difference> differences) {
-    if (!isAsWritten) {
-      return new PresentKeys(store, worker).compare(keys, differences);
-    }
-    keys.forEach(
-        (key, net) -> {
-          if (net.before() != null || net.after() != null) {
-            differences.add(new Difference(key, net.before(), net.after(), null));
-          }
-        });
-    return CompletableFuture.completedFuture(null);
+  /** Takes the next small revisions, or the first part of a large one. */
+  private CompletableFuture<Void> list(Reads reads, Place from, NetChanges net) {
+    return reads
+        .read(list(List.of(range), from.revision, selection), Rows.class)
+        .thenCompose(
+            rows -> {
+              Place at = from;
+              int keys = 0;
+              for (Row row : rows.rows()) {
+                RevisionReply.Part versions = row.versions();
+                if (versions == null && keys == 0) {
+                  return read(reads, new Place(row.position(), 0, null), net);
+                }
+                if (versions == null || (keys > 0 && keys + row.keys() > Reads.KEYS_MAX)) {
+                  place = at;
+                  return CompletableFuture.completedFuture(null);
+                }
+                net.addOwn(versions, row.position(), at);
+                keys += (int) row.keys();
+                at = Place.before(row.position());
+              }
+              place = rows.next() == null ? null : Place.before(rows.next()).at(at.key);
+              return CompletableFuture.completedFuture(null);
+            });
   }
 
-  /** Returns false if the page has no room for the differences. */
-  private boolean add(List<Difference> more) {
-    for (Difference each : more) {
-      bytes += each.key().size() + sizeOf(each.old()) + sizeOf(each.now());
-    }
-    if (!found.isEmpty()
-        && (bytes > Diff.BYTES_MAX || found.size() + more.size() > Diff.KEYS_MAX)) {
-      return false;
-    }
-    found.addAll(more);
-    return true;
+  private CompletableFuture<Void> read(Reads reads, Place from, NetChanges net) {
+    Position at = from.revision;
+    return reads
+        .read(
+            new KvRequest.ReadRevision(List.of(range), at.group(), at.revision(), from.offset),
+            RevisionReply.Part.class)
+        .thenAccept(
+            part -> {
+              net.addOwn(part, at, from);
+              place =
+                  part.next() != 0
+                      ? new Place(at, part.next(), null)
+                      : selection.isSingle() ? null : Place.before(at);
+            });
   }
 
-  private static long sizeOf(@Nullable VersionedValue version) {
-    return version == null ? 0 : version.value().size();
+  private CompletableFuture<List<Difference>> compare(Reads reads, NetChanges net) {
+    NavigableSet<Key> open = new TreeSet<>();
+    return reads
+        .forEach(
+            selection.isSingle() ? new TreeSet<>() : new TreeSet<>(net.keys().keySet()),
+            (key, now) -> {
+              if (!isOnlyWrite(Objects.requireNonNull(net.keys().get(key)), now)) {
+                open.add(key);
+              }
+            })
+        .thenCompose(_ -> net.follow(open, Place.FIRST.revision))
+        .thenCompose(
+            _ -> {
+              place = net.cut() == null ? place : net.cut();
+              return isAsWritten
+                  ? CompletableFuture.completedFuture(asWritten(net))
+                  : new PresentKeys(reads).compare(net.keys());
+            });
+  }
+
+  /**
+   * Returns whether a put is the key's only selected write, which saves a search of the history: it
+   * is the key's last write, and has replaced a version from before all selected revisions.
+   */
+  private boolean isOnlyWrite(Net own, @Nullable VersionedValue now) {
+    VersionedValue after = own.after();
+    return now != null
+        && after != null
+        && now.modRevision() == after.modRevision()
+        && (own.before() == null ? !hasRemovals : own.before().modRevision() < firstRevision);
+  }
+
+  private static List<Difference> asWritten(NetChanges net) {
+    return net.keys().entrySet().stream()
+        .map(
+            each -> Difference.of(each.getKey(), each.getValue().before(), each.getValue().after()))
+        .filter(each -> each.wanted() != null || each.now() != null)
+        .toList();
+  }
+
+  @Override
+  public Mode mode() {
+    return Mode.EACH_KEY;
+  }
+
+  @Override
+  public boolean hasMore() {
+    return place != null;
+  }
+
+  @Override
+  public void save(Cursor next) {
+    Place at = Objects.requireNonNull(place);
+    next.add(at.revision.millis(), at.revision.group(), at.revision.revision(), at.offset);
+    next.add(at.key).add(firstRevision).add(hasRemovals);
   }
 }

@@ -62,6 +62,7 @@ public sealed interface ChangesReply extends KvReply permits ChangesReply.Rows, 
    * @param author as in {@link HistoryReply.Event}
    * @param apiKey the same
    * @param label null if the writer gave none
+   * @param versions all changes of the row; null unless they were asked for, and fit into the page
    */
   record Row(
       Position position,
@@ -72,7 +73,8 @@ public sealed interface ChangesReply extends KvReply permits ChangesReply.Rows, 
       @Nullable UUID authorId,
       @Nullable String author,
       @Nullable String apiKey,
-      @Nullable ChangeLabel label) {
+      @Nullable ChangeLabel label,
+      RevisionReply.@Nullable Part versions) {
 
     /** Returns the change of which this is a step; null if it is a change of its own. */
     public @Nullable ChangeId change() {
@@ -90,11 +92,28 @@ public sealed interface ChangesReply extends KvReply permits ChangesReply.Rows, 
 
     public Row inGroup(long id) {
       return new Row(
-          position.inGroup(id), written, deleted, expired, key, authorId, author, apiKey, label);
+          position.inGroup(id),
+          written,
+          deleted,
+          expired,
+          key,
+          authorId,
+          author,
+          apiKey,
+          label,
+          versions);
     }
 
-    public Row withKey(Key other) {
-      return new Row(position, written, deleted, expired, other, authorId, author, apiKey, label);
+    public Row withVersions(RevisionReply.Part all) {
+      return new Row(
+          position, written, deleted, expired, key, authorId, author, apiKey, label, all);
+    }
+
+    /** Returns the row with another first key, and with its versions converted. */
+    public Row with(Key other, UnaryOperator<RevisionReply.Part> convert) {
+      RevisionReply.Part converted = versions == null ? null : convert.apply(versions);
+      return new Row(
+          position, written, deleted, expired, other, authorId, author, apiKey, label, converted);
     }
 
     /**
@@ -104,7 +123,7 @@ public sealed interface ChangesReply extends KvReply permits ChangesReply.Rows, 
         Function<UUID, @Nullable String> names, Function<UUID, @Nullable String> apiKeys) {
       String name = authorId == null ? null : names.apply(authorId);
       String used = authorId == null || name == null ? null : apiKeys.apply(authorId);
-      return new Row(position, written, deleted, expired, key, null, name, used, label);
+      return new Row(position, written, deleted, expired, key, null, name, used, label, versions);
     }
   }
 }

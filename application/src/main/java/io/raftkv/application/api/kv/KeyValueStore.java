@@ -70,8 +70,8 @@ public interface KeyValueStore {
   }
 
   /**
-   * Deletes all keys of the ranges. Unless the caller asks for one revision, other writes go on
-   * meanwhile. A retry with the same request id continues an unfinished deletion.
+   * Deletes all keys of the ranges, those of each shard at one revision. A retry with the same
+   * request id continues an unfinished deletion over shards.
    */
   default CompletableFuture<RangeDeletionReply> deleteRange(
       RangeDeletion deletion, @Nullable RequestId id) {

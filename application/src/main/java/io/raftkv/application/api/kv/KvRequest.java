@@ -227,6 +227,8 @@ public sealed interface KvRequest<R> {
    *
    * @param sinceMillis the time of the oldest revision to list
    * @param keysMin the fewest keys of a row, unless it is a bulk deletion
+   * @param withVersions whether small rows have their keys' versions, which saves a {@link
+   *     ReadRevision} for each
    */
   record ListChanges(
       List<KeyRange> ranges,
@@ -235,29 +237,52 @@ public sealed interface KvRequest<R> {
       int keysMin,
       int limit,
       ReadConsistency consistency,
-      @Nullable ChangeSelection only)
+      @Nullable ChangeSelection only,
+      boolean withVersions)
       implements Read<ChangesReply> {
     public ListChanges {
       ranges = List.copyOf(ranges);
     }
 
+    /** Creates a request for rows without versions. */
+    public ListChanges(
+        List<KeyRange> ranges,
+        ChangesReply.Position before,
+        long sinceMillis,
+        int keysMin,
+        int limit,
+        ReadConsistency consistency,
+        @Nullable ChangeSelection only) {
+      this(ranges, before, sinceMillis, keysMin, limit, consistency, only, false);
+    }
+
     /** Asks only for some changes. */
     public ListChanges withOnly(@Nullable ChangeSelection other) {
-      return new ListChanges(ranges, before, sinceMillis, keysMin, limit, consistency, other);
+      return new ListChanges(
+          ranges, before, sinceMillis, keysMin, limit, consistency, other, withVersions);
     }
 
     public ListChanges withRanges(List<KeyRange> others) {
-      return new ListChanges(others, before, sinceMillis, keysMin, limit, consistency, only);
+      return new ListChanges(
+          others, before, sinceMillis, keysMin, limit, consistency, only, withVersions);
     }
 
     public ListChanges withBefore(ChangesReply.Position other) {
-      return new ListChanges(ranges, other, sinceMillis, keysMin, limit, consistency, only);
+      return new ListChanges(
+          ranges, other, sinceMillis, keysMin, limit, consistency, only, withVersions);
     }
 
     @Override
     public ListChanges linearizable() {
       return new ListChanges(
-          ranges, before, sinceMillis, keysMin, limit, ReadConsistency.LINEARIZABLE, only);
+          ranges,
+          before,
+          sinceMillis,
+          keysMin,
+          limit,
+          ReadConsistency.LINEARIZABLE,
+          only,
+          withVersions);
     }
 
     @Override

@@ -8,12 +8,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A request to delete all keys of some ranges.
  *
- * <p>Usually the keys are deleted in steps, so that other writes need not wait for all of them.
- * Each step has a revision of its own. Keys that are created meanwhile may stay.
+ * <p>The keys of one shard go at one revision.
  *
  * @param ranges the ranges, ascending and disjoint
- * @param atOnceKeys 0 to delete in steps. Otherwise all keys are deleted at one revision, or none
- *     if there are more than this number
+ * @param atOnceKeys 0 to delete shard by shard. Otherwise the keys of all shards go at once, or
+ *     none if there are more than this number
  * @param previousBytes the greatest total size of the deleted values to return, in bytes; 0 if the
  *     caller needs none
  * @param deletedBefore the number of keys that the request has deleted in other shards. It is

@@ -156,6 +156,11 @@ public final class RequestParser {
     if (query.get("revision") != null) {
       throw RequestException.badRequest("invalid_time", "give one of " + name + " and revision");
     }
+    return time(name, text);
+  }
+
+  /** Returns the time that the text of a parameter or field names. */
+  public static long time(String name, String text) {
     // A plus sign arrives as a space unless the client escapes it.
     return TimeText.parseAbsolute(text.replaceAll("(^|:\\d\\d[.,]?\\d{0,9} ?) (?=\\d)", "$1+"))
         .orElseThrow(

@@ -211,7 +211,8 @@ public final class KeyRoutes {
         || outcome instanceof Outcome.RequestForgotten
         || outcome instanceof Outcome.RequestIdReused
         || outcome instanceof Outcome.TooManyClients
-        || outcome instanceof Outcome.LeaseNotFound;
+        || outcome instanceof Outcome.LeaseNotFound
+        || outcome instanceof Outcome.KeyOfLock;
   }
 
   static IllegalStateException unexpected(Outcome outcome) {

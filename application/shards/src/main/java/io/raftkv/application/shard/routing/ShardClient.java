@@ -169,7 +169,8 @@ public final class ShardClient {
           || reply.failure() instanceof WriteReply.Denied
           || (reply.failure() instanceof WriteReply.Applied(Outcome outcome)
               && (outcome instanceof Outcome.TooManyClients
-                  || outcome instanceof Outcome.LeaseNotFound));
+                  || outcome instanceof Outcome.LeaseNotFound
+                  || outcome instanceof Outcome.KeyOfLock));
     }
 
     /**

@@ -207,6 +207,7 @@ final class DumpPrinter implements DumpSink {
         out.field("user_id", caller.actor().userId().toString());
         command(inner);
       }
+      case Command.SparingLocks(Command inner) -> command(inner);
       case Command.Labeled(var label, _, Command inner) -> {
         if (label.id() != null) {
           out.field("change_id", label.id().toString());

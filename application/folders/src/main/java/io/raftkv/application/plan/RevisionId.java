@@ -1,4 +1,4 @@
-package io.raftkv.application.undo;
+package io.raftkv.application.plan;
 
 /** The name of one revision among those of all groups: {@code 4712}, or {@code 3:4712}. */
 public record RevisionId(long group, long revision) {
