@@ -1,6 +1,7 @@
 package io.raftkv.formats;
 
 import java.util.List;
+import java.util.Map;
 
 /**
  * The result of reading a configuration file. Values stay as they were typed, except in {@link
@@ -10,9 +11,11 @@ public sealed interface ConfigurationFile {
   /**
    * The entries of a sound file, in its order.
    *
+   * @param lists the keys that name lists, each with the character before its indexes
    * @param losses sentences on what the file has besides keys and values
    */
-  record Read(List<Entry> entries, List<String> losses) implements ConfigurationFile {}
+  record Read(List<Entry> entries, Map<String, Character> lists, List<String> losses)
+      implements ConfigurationFile {}
 
   /** The first fault of a file. The reason may quote the file. */
   record Refused(int line, String reason) implements ConfigurationFile {}

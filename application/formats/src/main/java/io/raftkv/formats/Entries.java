@@ -17,13 +17,16 @@ final class Entries {
   static final int DEPTH_MAX = 50;
 
   /** The memory of an entry besides its key and value. */
-  private static final int ENTRY_BYTES = 200;
+  static final int ENTRY_BYTES = 200;
 
   private final Map<ByteBuffer, Entry> byKey = new LinkedHashMap<>();
   private final Set<String> losses = new LinkedHashSet<>();
+  private final Map<String, Character> lists = new LinkedHashMap<>();
+  private final long bytesMax;
   private long bytesLeft;
 
   Entries(long bytesMax) {
+    this.bytesMax = bytesMax;
     this.bytesLeft = bytesMax;
   }
 
@@ -51,11 +54,26 @@ final class Entries {
     }
   }
 
+  /** Notes that a key names a list, whose indexes follow the separator. */
+  void addList(int line, String key, char separator) throws BadLine {
+    if (lists.putIfAbsent(key, separator) == null) {
+      count(line, ENTRY_BYTES / 2 + utf8(line, key).length);
+    }
+  }
+
   /** Counts memory against the bound. */
   void count(int line, long bytes) throws BadLine {
+    requireRoom(line, bytes);
     bytesLeft -= bytes;
-    if (bytesLeft < 0) {
-      throw new BadLine(line, "the file has too much for one import; split it before this line");
+  }
+
+  void requireRoom(int line, long bytes) throws BadLine {
+    if (bytes > bytesLeft) {
+      throw new BadLine(
+          line,
+          "the file has too much for one import, which may take "
+              + (bytesMax >> 20)
+              + " MiB of memory; split it before this line");
     }
   }
 
@@ -65,7 +83,7 @@ final class Entries {
   }
 
   ConfigurationFile.Read finish() {
-    return new ConfigurationFile.Read(List.copyOf(byKey.values()), List.copyOf(losses));
+    return new ConfigurationFile.Read(List.copyOf(byKey.values()), lists, List.copyOf(losses));
   }
 
   static byte[] utf8(int line, String text) throws BadLine {

@@ -81,6 +81,7 @@ final class JsonReader {
         addNested(member);
       }
     } else if (json.currentToken() == JsonToken.START_ARRAY) {
+      entries.addList(line(), path, '/');
       for (int index = 0; json.nextToken() != JsonToken.END_ARRAY; index++) {
         addNested(entries.below(line(), path, String.valueOf(index)));
       }

@@ -20,6 +20,9 @@ final class PropertiesReader {
   /** The memory of a property besides its text. */
   private static final int PROPERTY_BYTES = 100;
 
+  /** A key of a list's element, such as {@code admins[0]} or {@code servers[1].host}. */
+  private static final Pattern ELEMENT = Pattern.compile("(.+?)\\[[0-9]+\\].*", Pattern.DOTALL);
+
   private record Property(int line, int document, String key, String value) {}
 
   private PropertiesReader() {}
@@ -33,10 +36,12 @@ final class PropertiesReader {
         entries.lose("the documents that Spring separates by #--- are imported as one");
       }
       String path = hasDocuments ? SpringDocuments.path(each.document) : "";
-      entries.add(
-          each.line,
-          path.isEmpty() ? each.key : entries.below(each.line, path, each.key),
-          each.value);
+      String key = path.isEmpty() ? each.key : entries.below(each.line, path, each.key);
+      entries.add(each.line, key, each.value);
+      Matcher element = ELEMENT.matcher(key);
+      if (element.matches()) {
+        entries.addList(each.line, element.group(1), '[');
+      }
     }
   }
 

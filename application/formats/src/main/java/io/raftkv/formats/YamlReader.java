@@ -1,26 +1,29 @@
 package io.raftkv.formats;
 
-import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.composer.Composer;
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.events.CollectionEndEvent;
 import org.yaml.snakeyaml.events.CollectionStartEvent;
 import org.yaml.snakeyaml.events.Event;
+import org.yaml.snakeyaml.events.ScalarEvent;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.parser.Parser;
+import org.yaml.snakeyaml.parser.ParserImpl;
 import org.yaml.snakeyaml.reader.ReaderException;
+import org.yaml.snakeyaml.resolver.Resolver;
 
 /** Reads YAML from its nodes, so that a scalar becomes a number or a boolean only for Spring. */
 final class YamlReader {
@@ -44,10 +47,11 @@ final class YamlReader {
     options.setCodePointLimit(Integer.MAX_VALUE);
     options.setMaxAliasesForCollections(Integer.MAX_VALUE);
     options.setNestingDepthLimit(Integer.MAX_VALUE);
-    Yaml yaml = new Yaml(options);
     try {
-      measure(yaml.parse(new StringReader(text)));
-      readDocuments(yaml.composeAll(new StringReader(text)));
+      int[] all = YamlText.codePoints(text);
+      measure(new ParserImpl(new YamlText(all), options));
+      readDocuments(
+          new Composer(new ParserImpl(new YamlText(all), options), new Resolver(), options));
     } catch (MarkedYAMLException e) {
       Mark context = e.getContextMark();
       String from = context == null ? "" : " " + e.getContext() + " from line " + line(context);
@@ -62,20 +66,25 @@ final class YamlReader {
   }
 
   /** Counts the memory and the depth of the nodes before any is built. */
-  private void measure(Iterable<Event> events) throws BadLine {
+  private void measure(Parser events) throws BadLine {
     int depth = 0;
-    for (Event event : events) {
+    long ofEntries = 0; // at least every second scalar becomes an entry
+    while (events.peekEvent() != null) {
+      Event event = events.getEvent();
       parsedLine = line(event.getStartMark());
       entries.count(parsedLine, NODE_BYTES);
+      ofEntries += event instanceof ScalarEvent ? Entries.ENTRY_BYTES / 2 : 0;
+      entries.requireRoom(parsedLine, ofEntries);
       depth += event instanceof CollectionStartEvent ? 1 : 0;
       depth -= event instanceof CollectionEndEvent ? 1 : 0;
       checkDepth(parsedLine, depth);
     }
   }
 
-  private void readDocuments(Iterable<Node> nodes) throws BadLine {
+  private void readDocuments(Composer nodes) throws BadLine {
     List<MappingNode> documents = new ArrayList<>();
-    for (Node document : nodes) {
+    while (nodes.checkNode()) {
+      Node document = nodes.getNode();
       if (document instanceof MappingNode mapping) {
         documents.add(mapping);
       } else if (!document.getTag().equals(Tag.NULL)) {
@@ -115,6 +124,9 @@ final class YamlReader {
       throw new BadLine(line, "a value cannot keep the tag " + node.getTag() + "; quote it");
     }
     if (node instanceof MappingNode mapping) {
+      if (spring != null && depth > 0 && mapping.getValue().isEmpty()) {
+        entries.add(line, path, "");
+      }
       for (NodeTuple member : members(mapping, depth)) {
         int at = line(member.getKeyNode().getStartMark());
         add(at, entries.below(at, path, name(member)), member.getValueNode(), depth + 1);
@@ -123,6 +135,7 @@ final class YamlReader {
       if (spring != null && list.getValue().isEmpty()) {
         entries.add(line, path, ""); // this hides the elements of an earlier document
       }
+      entries.addList(line, path, '/');
       int index = 0;
       for (Node element : list.getValue()) {
         int at = line(element.getStartMark());

@@ -14,9 +14,11 @@ import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.api.kv.RevisionReply;
 import io.raftkv.application.api.kv.SizesReply;
 import io.raftkv.application.api.kv.Transaction;
-import io.raftkv.application.undo.Obstacle;
-import io.raftkv.application.undo.Revert;
-import io.raftkv.application.undo.RevisionId;
+import io.raftkv.application.plan.Obstacle;
+import io.raftkv.application.plan.PlanWriter;
+import io.raftkv.application.plan.Reads;
+import io.raftkv.application.plan.RevisionId;
+import io.raftkv.application.plan.WriteLimits;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.Scope;
@@ -213,8 +215,14 @@ final class RequestAuthorizationTest {
         new Command.Put(Key.of("own/k"), Value.of("v"), Command.NO_DEADLINE, Precondition.NONE);
 
     assertEquals(
-        new Revert.Result(Map.of(KEY, Obstacle.FORBIDDEN), null, List.of(new RevisionId(0, 1))),
-        new Revert(writer, Runnable::run).run(List.of(PUT, own), _ -> 0).join());
+        new PlanWriter.Result(Map.of(KEY, Obstacle.FORBIDDEN), null, List.of(new RevisionId(0, 1))),
+        new PlanWriter(new Reads(writer, Runnable::run), WriteLimits.NONE, null)
+            .writeEach(
+                Stream.of(PUT, own)
+                    .map(put -> new PlanWriter.Write(put.key(), put, PlanWriter.Write.ANY))
+                    .toList(),
+                _ -> 0)
+            .join());
     assertEquals(List.of("PUT writer"), authors(reader, own.key()));
   }
 

@@ -206,6 +206,7 @@ final class StateMachineModelTest {
           Command.Idempotent _,
           Command.Authenticated _,
           Command.Labeled _,
+          Command.SparingLocks _,
           Command.ChangeAccess _,
           Command.Internal _,
           Command.LeaseCommand _,

@@ -81,7 +81,8 @@ final class EveryCommandTest {
           "CheckpointLeases",
           "" /* only negative ids of leases */,
           "Labeled",
-          "UpdateUser");
+          "UpdateUser",
+          "SparingLocks");
 
   private static final Key KEY = Key.of("k");
   private static final Command.Put PUT = new Command.Put(KEY, Value.of("v"), 9, Precondition.NONE);
@@ -106,6 +107,7 @@ final class EveryCommandTest {
         new Command.OrderedTxn(
             new TxnTree(List.of(), List.of(new TxnTree.Write.Put(PUT)), List.of()), 9),
         new Command.SetDeadline(KEY, 99),
+        new Command.SparingLocks(PUT),
         new Command.Idempotent(ID, PUT, null),
         new Command.Idempotent(ID.withFingerprint(-7), PUT, null),
         new Command.Idempotent(ID.withFingerprint(7), PUT, new Fence(3, new RequestId("d", 1))),
@@ -137,7 +139,7 @@ final class EveryCommandTest {
             Stream.of(new ShardCommand.KeepExpired(), new ShardCommand.RequireFences())
                 .<Command>map(Command.ShardOp::new),
             Stream.of(recording(new Outcome.KeyNotFound()))
-                .flatMap(one -> Stream.of(one, one.withoutFingerprint())),
+                .flatMap(one -> Stream.of(one, one.forOldestRelease())),
             StandbyFormatsTest.allCommands().commands().stream(),
             StandbyFormatsTest.laterCommands().commands().stream(),
             StandbyFormatsTest.pieceCommands().commands().stream())

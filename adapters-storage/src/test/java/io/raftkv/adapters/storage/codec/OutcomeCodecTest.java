@@ -40,6 +40,7 @@ final class OutcomeCodecTest {
         new Outcome.LeaseGranted(),
         new Outcome.LeaseExists(),
         new Outcome.LeaseNotFound(),
+        new Outcome.KeyOfLock(),
         new Outcome.LeasesEnded(1, 2, 3),
         new Outcome.RangeDeleted(5, 6, null),
         new Outcome.RangeDeleted(5, 6, Key.of("next")),

@@ -10,9 +10,13 @@ import io.raftkv.application.api.kv.ChangeSelection;
 import io.raftkv.application.api.kv.ChangesReply;
 import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.plan.Cursor;
+import io.raftkv.application.plan.Difference;
+import io.raftkv.application.plan.KeyRules;
+import io.raftkv.application.plan.Reads;
+import io.raftkv.application.plan.WriteLimits;
 import io.raftkv.application.shard.routing.ShardedStatistics;
 import io.raftkv.application.undo.ChangeDiff;
-import io.raftkv.application.undo.Diff;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
@@ -163,14 +167,15 @@ final class RecentChangesTest extends ShardsTestCase {
           new ChangeSelection(
               List.of(),
               List.of(new ChangeSelection.Revisions(row.position().group(), revision, revision)));
-      var page =
-          new ChangeDiff(store(), Runnable::run, KeyRange.ALL, one)
-              .page(ChangeDiff.Cursor.FIRST)
-              .join();
-      Diff.Difference only =
-          assertInstanceOf(ChangeDiff.Page.class, page, page::toString).differences().getFirst();
+      Difference only =
+          new ChangeDiff(new Cursor(""), KeyRange.ALL, one, false)
+              .compare(
+                  new Reads(store(), Runnable::run), new KeyRules(store(), WriteLimits.NONE, false))
+              .join()
+              .getFirst()
+              .getFirst();
       assertEquals(row.key(), only.key());
-      assertNull(only.old());
+      assertNull(only.wanted());
       assertNull(only.obstacle());
     }
   }

@@ -10,8 +10,14 @@ import io.raftkv.application.api.kv.RevisionReply;
 import io.raftkv.application.folder.SpaceUsage;
 import io.raftkv.application.folder.UsageCounter;
 import io.raftkv.application.folder.UsageWalk;
+import io.raftkv.application.plan.Cursor;
+import io.raftkv.application.plan.Difference;
+import io.raftkv.application.plan.KeyRules;
+import io.raftkv.application.plan.PlanWriter;
+import io.raftkv.application.plan.Planner;
+import io.raftkv.application.plan.Reads;
+import io.raftkv.application.plan.WriteLimits;
 import io.raftkv.application.undo.Diff;
-import io.raftkv.application.undo.Revert;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.command.ClockCorrection;
 import io.raftkv.domain.command.Command;
@@ -25,6 +31,7 @@ import io.raftkv.simulation.model.SimulatedUser;
 import io.raftkv.simulation.model.UndoRules;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -50,13 +57,13 @@ record UndoClient(Workload workload) implements Client {
     listChanges(user, keys.getFirst());
     countUsage(user, keys);
     UndoRules rules = workload.judge.undo(user);
-    List<Diff.Difference> plan =
-        diff(user, new KeyRange(keys.getFirst(), true, keys.getLast(), true), millis);
+    List<Difference> plan =
+        diff(user, new KeyRange(keys.getFirst(), true, keys.getLast(), true), millis, "");
     if (plan == null) {
       return;
     }
     rules.diffed(keys, millis, plan);
-    List<Command.Change> changes = plan.stream().map(UndoClient::change).toList();
+    List<PlanWriter.Write> changes = plan.stream().map(UndoClient::write).toList();
     // A revert may be repeated, even after its reply.
     for (int attempts = workload.random.between(1, 2); attempts > 0; attempts--) {
       workload.think(1, 1_000);
@@ -129,36 +136,46 @@ record UndoClient(Workload workload) implements Client {
   }
 
   /** Reads each page from any node. Returns null after a failure. */
-  private @Nullable List<Diff.Difference> diff(SimulatedUser user, KeyRange range, long millis) {
-    Optional<Diff.Reply> reply =
+  private @Nullable List<Difference> diff(
+      SimulatedUser user, KeyRange range, long millis, String cursor) {
+    Optional<Reads.Reply<Planner.Page>> reply =
         workload.call(
             user,
             Action.READ_KEYS,
             "a diff",
             (server, caller) ->
-                new Diff(caller.store(), server.process().pool()).page(range, 0, millis));
-    if (!(reply.orElse(null) instanceof Diff.Page page)) {
+                new Planner(
+                        new Cursor(cursor),
+                        from -> new Diff(from, range, 0, millis, false),
+                        new KeyRules(caller.store(), WriteLimits.NONE, true),
+                        null)
+                    .page(new Reads(caller.store(), server.process().pool())));
+    if (!(reply.orElse(null) instanceof Reads.Done<Planner.Page>(Planner.Page page))) {
       return null;
     }
-    List<Diff.Difference> rest =
-        page.last() == null ? List.of() : diff(user, range.from(page.last(), false), millis);
-    return rest == null ? null : Stream.concat(page.differences().stream(), rest.stream()).toList();
+    String next = page.next();
+    List<Difference> rest = next == null ? List.of() : diff(user, range, millis, next);
+    return rest == null
+        ? null
+        : Stream.concat(page.lines().stream().map(Planner.Line::difference), rest.stream())
+            .toList();
   }
 
-  private static Command.Change change(Diff.Difference difference) {
-    VersionedValue old = difference.old();
-    VersionedValue now = difference.now();
-    Precondition unchanged =
-        now == null
-            ? new Precondition.Absent()
-            : new Precondition.RevisionIn(List.of(now.modRevision()));
-    return old == null
-        ? new Command.Delete(difference.key(), unchanged)
-        : new Command.Put(
-            difference.key(), old.value().inMemory(), old.deadlineMillis(), unchanged, old.lease());
+  private static PlanWriter.Write write(Difference difference) {
+    VersionedValue old = difference.wanted();
+    Command.Change change =
+        old == null
+            ? new Command.Delete(difference.key(), Precondition.NONE)
+            : new Command.Put(
+                difference.key(),
+                old.value().inMemory(),
+                old.deadlineMillis(),
+                Precondition.NONE,
+                old.lease());
+    return new PlanWriter.Write(difference.key(), change, difference.modRevision());
   }
 
-  private void revert(SimulatedUser user, List<Command.Change> plan, UndoRules rules) {
+  private void revert(SimulatedUser user, List<PlanWriter.Write> plan, UndoRules rules) {
     int began = workload.judge.timeline().now();
     Server server = workload.anyServer();
     // A clock that is far off changes a deadline by some milliseconds. ScenarioTest has that case.
@@ -170,12 +187,16 @@ record UndoClient(Workload workload) implements Client {
                     each ->
                         ClockCorrection.between(each.clock().millis(), workload.simulator.millis()))
                 .anyMatch(correction -> correction.millis() != 0);
-    List<Command.Change> changes =
+    List<PlanWriter.Write> step =
         plan.stream()
             .filter(
-                change ->
-                    !(isFarOff && change instanceof Command.Put put && put.deadlineMillis() != 0))
+                write ->
+                    !(isFarOff
+                        && write.change() instanceof Command.Put put
+                        && put.deadlineMillis() != 0))
             .toList();
+    List<Command.Change> changes =
+        step.stream().map(write -> Objects.requireNonNull(write.change())).toList();
     workload
         .await(
             server.serve(
@@ -183,10 +204,14 @@ record UndoClient(Workload workload) implements Client {
                 Action.WRITE_KEYS,
                 () -> "a revert",
                 caller ->
-                    new Revert(
-                            new JudgedStore(workload, user, server.name(), caller.store(), changes),
-                            server.process().pool())
-                        .run(changes, key -> caller.callerShards().groupOf(KeyRange.of(key)))))
+                    new PlanWriter(
+                            new Reads(
+                                new JudgedStore(
+                                    workload, user, server.name(), caller.store(), changes),
+                                server.process().pool()),
+                            WriteLimits.NONE,
+                            null)
+                        .writeEach(step, key -> caller.callerShards().groupOf(KeyRange.of(key)))))
         .ifPresent(result -> rules.reverted(began, changes, result));
   }
 
@@ -201,8 +226,15 @@ record UndoClient(Workload workload) implements Client {
     @Override
     public <R> CompletableFuture<R> execute(KvRequest<R> request) {
       workload.simulator.check(
-          request instanceof KvRequest.Get
-              || (request instanceof KvRequest.Batch batch && plan.containsAll(batch.changes())),
+          request instanceof KvRequest.Scan
+              || (request instanceof KvRequest.OrderedTxn txn
+                  && txn.transaction()
+                      .accesses()
+                      .allMatch(
+                          access ->
+                              plan.stream()
+                                  .anyMatch(
+                                      change -> change.key().equals(access.range().soleKey())))),
           () -> "a revert leaves its plan: " + Descriptions.of(request));
       Consumer<Optional<R>> judge =
           workload.judge.attempt(

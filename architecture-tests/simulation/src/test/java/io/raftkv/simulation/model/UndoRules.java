@@ -1,8 +1,8 @@
 package io.raftkv.simulation.model;
 
-import io.raftkv.application.undo.Diff;
-import io.raftkv.application.undo.Obstacle;
-import io.raftkv.application.undo.Revert;
+import io.raftkv.application.plan.Difference;
+import io.raftkv.application.plan.Obstacle;
+import io.raftkv.application.plan.PlanWriter;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.mvcc.VersionedValue;
@@ -33,14 +33,14 @@ public final class UndoRules {
   }
 
   /** Checks that a diff has just those of the keys that differ, with both of their states. */
-  public void diffed(List<Key> keys, long millis, List<Diff.Difference> found) {
+  public void diffed(List<Key> keys, long millis, List<Difference> found) {
     Set<Key> unchanged = new TreeSet<>(keys);
-    for (Diff.Difference each : found) {
-      judge.past().read(user, each.key(), millis, each.old());
+    for (Difference each : found) {
+      judge.past().read(user, each.key(), millis, each.wanted());
       simulator.check(
           unchanged.remove(each.key())
               && listable(each.key())
-                  .anyMatch(now -> now.matches(each.now()) && !now.hasContentOf(each.old())),
+                  .anyMatch(now -> now.matches(each.now()) && !now.hasContentOf(each.wanted())),
           () -> "a diff is wrong about " + each.key().utf8());
     }
     for (Key key : unchanged) {
@@ -49,7 +49,7 @@ public final class UndoRules {
   }
 
   /** Checks that each key has had its old state since the revert began, or has a true obstacle. */
-  public void reverted(int revertBegan, List<Command.Change> changes, Revert.Result result) {
+  public void reverted(int revertBegan, List<Command.Change> changes, PlanWriter.Result result) {
     for (Command.Change change : result.failure() == null ? changes : List.<Command.Change>of()) {
       Obstacle obstacle = result.skipped().get(change.key());
       simulator.countIf(obstacle == null, RareEvent.KEY_REVERTED);
@@ -76,7 +76,7 @@ public final class UndoRules {
               && old.hasDeadline()
               && old.deadlineMillis() <= simulator.millis() + clockErrorMillis;
       case TOO_LARGE -> old != null;
-      case FORBIDDEN, LOCK -> false;
+      case FORBIDDEN, LOCK, LEASED, EXISTS, ONLY_COPY, HIDDEN -> false;
     };
   }
 

@@ -26,6 +26,9 @@ final class ImportedProperties extends MapPropertySource {
   private static final Pattern DOCUMENT =
       Pattern.compile("#([1-9][0-9]{0,8})/(.+)", Pattern.DOTALL);
 
+  /** The folder of a profile's own file, such as {@code application-prod.yml}. */
+  private static final Pattern PROFILE = Pattern.compile("@([^/]+)/(.+)", Pattern.DOTALL);
+
   private static final Pattern BRACKETS_OR_SLASH =
       Pattern.compile("(\\[[^\\[\\]]*+\\])|/([0-9]++)(?=/|$)|/(?=\\[)|(/)");
   private static final String CONDITIONS = "spring.config.activate";
@@ -41,24 +44,35 @@ final class ImportedProperties extends MapPropertySource {
   }
 
   /**
-   * Reads the documents of a prefix in their order. The first one has no condition, and may have no
-   * properties. So it stays in the environment whatever the keys are.
+   * Reads the documents of a prefix in their order, and then those of the active profiles. The
+   * first one has no condition, and may have no properties. So it stays in the environment whatever
+   * the keys are.
    *
    * @throws IllegalStateException if two keys give one property different values
    */
   static List<ImportedProperties> read(PrefixImport.Prefix prefix, RaftKvClient client) {
+    Map<String, SortedMap<Integer, ImportedProperties>> byProfile = new LinkedHashMap<>();
     SortedMap<Integer, ImportedProperties> documents = new TreeMap<>();
+    byProfile.put("", documents);
+    prefix.profiles().forEach(profile -> byProfile.put("@" + profile, new TreeMap<>()));
     Map<String, Entry> entriesByName = new HashMap<>();
     for (Entry entry : client.stream(RangeQuery.prefix(prefix.text())).toList()) {
-      String key = entry.key().utf8().substring(prefix.text().length());
+      String whole = entry.key().utf8().substring(prefix.text().length());
+      Matcher ofProfile = PROFILE.matcher(whole);
+      String profile = ofProfile.matches() ? "@" + ofProfile.group(1) : "";
+      String key = profile.isEmpty() ? whole : ofProfile.group(2);
+      SortedMap<Integer, ImportedProperties> ofFile = byProfile.get(profile);
+      if (ofFile == null) {
+        continue;
+      }
       Matcher folder = DOCUMENT.matcher(key);
       int number = folder.matches() ? Integer.parseInt(folder.group(1)) : 0;
       String rest = number == 0 ? key : folder.group(2);
-      documents
+      ofFile
           .computeIfAbsent(
-              number, unused -> new ImportedProperties(prefix.sourceName(number), prefix))
+              number, unused -> new ImportedProperties(prefix.sourceName(number) + profile, prefix))
           .add(rest, entry.utf8());
-      Entry other = entriesByName.put(number + " " + nameOf(rest), entry);
+      Entry other = entriesByName.put(profile + "/" + number + " " + nameOf(rest), entry);
       if (other != null && !other.value().equals(entry.value())) {
         throw new IllegalStateException(
             "the keys "
@@ -78,7 +92,7 @@ final class ImportedProperties extends MapPropertySource {
     if (first == null || first.hasCondition()) {
       documents.put(-1, new ImportedProperties(prefix.sourceName(0), prefix));
     }
-    return List.copyOf(documents.values());
+    return byProfile.values().stream().flatMap(each -> each.values().stream()).toList();
   }
 
   private void add(String key, String value) {

@@ -36,9 +36,16 @@ final class PrefixImport
     private final boolean optional;
     private final boolean isDisabled;
     private final RaftKvProperties store;
+    private final List<String> profiles;
 
-    Prefix(String text, boolean optional, boolean isDisabled, RaftKvProperties store) {
+    Prefix(
+        String text,
+        boolean optional,
+        boolean isDisabled,
+        RaftKvProperties store,
+        List<String> profiles) {
       super(optional);
+      this.profiles = profiles;
       this.isDisabled = isDisabled;
       this.text = text;
       this.optional = optional;
@@ -55,6 +62,11 @@ final class PrefixImport
 
     RaftKvProperties store() {
       return store;
+    }
+
+    /** Returns the profiles whose folders count. A later one overrides an earlier one. */
+    List<String> profiles() {
+      return profiles;
     }
 
     /** Returns the name of a document's property source. The first document has the number 0. */
@@ -111,7 +123,8 @@ final class PrefixImport
         context.getBinder().bindOrCreate(RaftKvProperties.PREFIX, RaftKvProperties.class);
     boolean isEnabled =
         context.getBinder().bind("raftkv.import.enabled", Boolean.class).orElse(true);
-    return List.of(new Prefix(prefix, location.isOptional(), !isEnabled, store));
+    return List.of(
+        new Prefix(prefix, location.isOptional(), !isEnabled, store, profiles.getAccepted()));
   }
 
   @Override

@@ -42,7 +42,7 @@ public final class ImportRoutes {
             .on(Methods.GET, Rule.WRITE_KEYS, "get the limits for your writes", this::limits)
             .on(Methods.POST, Rule.WRITE_KEYS, "write a key that no batch can hold", this::write));
     ParseRoute.addTo(routes);
-    routes.add(new PlanRoute(useCases).route());
+    routes.add(new PlanRoute(useCases).route()).add(ExportRoute.route());
   }
 
   private void write(HttpCall call) {

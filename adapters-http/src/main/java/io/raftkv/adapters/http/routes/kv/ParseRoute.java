@@ -12,7 +12,9 @@ import io.raftkv.formats.ConfigurationFile;
 import io.raftkv.formats.Entry;
 import io.raftkv.formats.Format;
 import io.undertow.util.Methods;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Map;
 
 /** The route {@code POST /import/parse}, which reads a configuration file and writes nothing. */
 final class ParseRoute {
@@ -67,8 +69,11 @@ final class ParseRoute {
   private static void respond(HttpCall call, ConfigurationFile.Read read) {
     long bytes =
         read.entries().stream()
-            .mapToLong(each -> ENTRY_BYTES + (each.key().length + each.value().length) * 4L / 3)
-            .sum();
+                .mapToLong(each -> ENTRY_BYTES + (each.key().length + each.value().length) * 4L / 3)
+                .sum()
+            + read.lists().keySet().stream()
+                .mapToLong(key -> ENTRY_BYTES + 4L * key.length())
+                .sum();
     LongResponses.json(
         call,
         FRAME_BYTES + bytes,
@@ -79,6 +84,14 @@ final class ParseRoute {
             json.writeNumberField("line", entry.line());
             json.writeBinaryField("key_base64", entry.key());
             json.writeBinaryField("value_base64", entry.value());
+            json.writeEndObject();
+          }
+          json.writeEndArray();
+          json.writeArrayFieldStart("lists");
+          for (Map.Entry<String, Character> list : read.lists().entrySet()) {
+            json.writeStartObject();
+            json.writeBinaryField("key_base64", list.getKey().getBytes(StandardCharsets.UTF_8));
+            json.writeStringField("list", list.getValue().toString());
             json.writeEndObject();
           }
           json.writeEndArray();

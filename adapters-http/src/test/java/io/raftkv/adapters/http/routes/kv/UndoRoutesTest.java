@@ -176,7 +176,7 @@ final class UndoRoutesTest extends HttpTestCase {
     for (int i = 0; i < 2; i++) {
       String written = i == 0 ? "\"8\"" : "";
       assertEquals(
-          "{\"reverted\":3,\"change_ids\":[%s],\"skipped\":[{\"key\":\"raced\",\"obstacle\":\"changed\"}]}\n"
+          "{\"reverted\":3,\"change_ids\":[%s],\"skipped\":[{\"key\":\"raced\",\"obstacle\":\"changed\",\"reason\":\"it has changed since the plan\"}]}\n"
               .formatted(written),
           post("/revert", plan.toString()).text());
     }
@@ -213,7 +213,9 @@ final class UndoRoutesTest extends HttpTestCase {
     delete("/keys?prefix=&all=true");
     delete("/leases/" + ends);
 
-    JsonNode plan = diff(time).getFirst();
+    assertEquals(
+        List.of("leased", "lease_ended", "expired"), texts(diff(time).getFirst(), "obstacle"));
+    JsonNode plan = diff(time + "&with_leases=true").getFirst();
     assertEquals(List.of("lease_ended", "expired"), texts(plan, "obstacle"));
     assertEquals(
         texts(plan, "obstacle"), texts(json(post("/revert", plan.toString())), "obstacle"));

@@ -5,6 +5,7 @@ import io.raftkv.client.cli.transport.CommandChange;
 import io.raftkv.client.cli.transport.HttpReply;
 import io.raftkv.client.cli.transport.HttpTransport;
 import java.time.Duration;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,11 +39,17 @@ public final class RetriedCalls implements AutoCloseable {
 
   /** Sends a request, after a pause if the last one failed. Returns null if no server serves it. */
   public @Nullable HttpReply attempt(String method, String target, byte[] body) {
+    return attempt(method, target, body, Map.of());
+  }
+
+  /** Works as the method above, with further headers. */
+  public @Nullable HttpReply attempt(
+      String method, String target, byte[] body, Map<String, String> headers) {
     try {
       if (outage != null) {
         backOff(outage);
       }
-      HttpReply reply = server.writing(change).call(method, target, body);
+      HttpReply reply = server.writing(change).call(method, target, body, headers);
       if (reply.isTemporaryFailure()) {
         reply.orFail();
       }

@@ -105,6 +105,7 @@ public final class CallErrors {
   static boolean isRepeatable(String method, String target) {
     return method.equals("GET")
         || method.equals("HEAD")
+        || target.equals("/plan")
         || target.equals("/auth/login")
         || target.equals(CommandChange.TARGET)
         || target.startsWith("/admin/debug")

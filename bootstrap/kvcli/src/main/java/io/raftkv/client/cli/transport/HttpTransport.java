@@ -110,7 +110,9 @@ public final class HttpTransport implements AutoCloseable {
     return call(method, target, body, Map.of());
   }
 
-  HttpReply call(String method, String target, byte[] body, Map<String, String> extraHeaders) {
+  /** Works as the method above, with further headers. */
+  public HttpReply call(
+      String method, String target, byte[] body, Map<String, String> extraHeaders) {
     boolean isWrite = CommandChange.covers(method, target);
     HttpReply refusal = isWrite ? change.begin(this) : null;
     if (refusal != null) {

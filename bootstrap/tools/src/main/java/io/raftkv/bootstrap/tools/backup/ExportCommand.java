@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.Base64;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -30,7 +31,7 @@ import picocli.CommandLine.Option;
     header = "Prints keys of a backup, for kvcli import.",
     description = {
       "Prints the keys of a backup as lines of JSON, which kvcli import can write into a running"
-          + " store. Keys that have expired since the backup are left out. The others keep the rest"
+          + " store. Keys with a lease, and keys that have expired since the backup, are left out. The others keep the rest"
           + " of their time to live.",
       ""
     },
@@ -55,6 +56,11 @@ public final class ExportCommand implements Callable<Integer> {
       description = "print only keys that begin with this. Default: all keys")
   private String prefix = "";
 
+  @Option(
+      names = "--with-leases",
+      description = "also print the keys that have a lease, with the lease's time to live")
+  private boolean withLeases;
+
   @Mixin private MomentOptions moment = new MomentOptions();
   @Mixin private BackupOptions backupOptions = new BackupOptions();
 
@@ -74,7 +80,7 @@ public final class ExportCommand implements Callable<Integer> {
               backup,
               progress,
               (key, value, deadlineMillis, leaseMillis) -> {
-                if (key.startsWith(start)) {
+                if (key.startsWith(start) && (withLeases || leaseMillis == 0)) {
                   lines.write(key, value, deadlineMillis, leaseMillis);
                 }
               },
@@ -84,6 +90,7 @@ public final class ExportCommand implements Callable<Integer> {
         throw new ToolException(ToolException.FAILED, ShardRestorer.partial(backup.name()));
       }
     }
+    lines.end();
     tools.flush();
     return 0;
   }
@@ -96,11 +103,12 @@ public final class ExportCommand implements Callable<Integer> {
     return continuous.open(moment.find(continuous.points(), tools), null);
   }
 
-  /** The output, with a line for each key. */
+  /** The output, with a line for each key. Marks in the first and the last line show a cut. */
   private static final class Lines {
     private final Writer out;
     private final long nowMillis;
     private final JsonGenerator json;
+    private long keys; // of which the last has not been ended
 
     Lines(Writer out, long nowMillis) throws IOException {
       this.out = out;
@@ -119,17 +127,34 @@ public final class ExportCommand implements Callable<Integer> {
       }
       long ttl = leaseMillis == 0 ? left : Math.min(left, leaseMillis);
       try {
+        endLine(keys++ == 1 ? "first" : null);
         json.writeStartObject();
         text("key", key.asReadOnlyBuffer());
         text("value", value.asReadOnlyBuffer());
         if (ttl != Long.MAX_VALUE) {
           json.writeNumberField("ttl", ttl);
         }
+      } catch (IOException e) {
+        throw ToolException.ofOutput(e);
+      }
+    }
+
+    void end() {
+      try {
+        endLine(keys > 1 ? "last" : null);
+      } catch (IOException e) {
+        throw ToolException.ofOutput(e);
+      }
+    }
+
+    private void endLine(@Nullable String mark) throws IOException {
+      if (json.getOutputContext().inObject()) {
+        if (mark != null) {
+          json.writeStringField("mark", mark);
+        }
         json.writeEndObject();
         json.flush();
         out.write('\n');
-      } catch (IOException e) {
-        throw ToolException.ofOutput(e);
       }
     }
 

@@ -7,6 +7,7 @@ import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.io.Counts;
 import io.raftkv.client.cli.io.Folders;
 import io.raftkv.client.cli.io.PlainJson;
+import io.raftkv.client.cli.io.TerminalText;
 import io.raftkv.client.cli.migrate.Mirror;
 import io.raftkv.client.cli.migrate.etcd.EtcdAccess;
 import io.raftkv.client.cli.migrate.etcd.EtcdStore;
@@ -16,6 +17,8 @@ import io.raftkv.client.cli.transport.ChangeFeed;
 import io.raftkv.client.cli.transport.HttpReply;
 import io.raftkv.client.cli.transport.HttpTransport;
 import io.raftkv.client.cli.transport.SseWatch;
+import io.raftkv.formats.ConfigurationExport;
+import io.raftkv.formats.ConfigurationWriter;
 import io.raftkv.formats.Format;
 import io.raftkv.terminal.TaskProgress;
 import io.raftkv.time.GoDuration;
@@ -25,9 +28,11 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -46,13 +51,16 @@ import picocli.CommandLine.Parameters;
       "Writes keys and values to a file, or to a running etcd.",
       "The file has one JSON object per line, unless it is YAML, JSON or .properties. Those have the keys without the prefix; import them with --prefix.",
       "All keys of a shard are as of one revision. Times to live are exported as the time that"
-          + " is left. A key with a lease gets the lease's time to live. To copy the whole state for a new server, use kvcli backup.",
+          + " is left. Keys with a lease are left out. To copy the whole state for a new server, use kvcli backup.",
       "With --to-etcd, the command copies the keys and leases to etcd, follows the changes"
           + " in RaftKV until you press Ctrl-C, and compares both sides. It exits with 1 if a"
           + " key is missing or different. Users and revisions stay behind."
     })
 public final class ExportCommand implements Runnable {
   private static final String TO = "--to-etcd";
+
+  /** The largest configuration file, which is also the largest import of one. */
+  private static final int CONFIGURATION_BYTES_MAX = 64 << 20;
 
   private final CliContext cli;
 
@@ -71,8 +79,13 @@ public final class ExportCommand implements Runnable {
       names = "--format",
       paramLabel = "NAME",
       description =
-          "export, yaml, json or properties; default: yaml or properties by FILE's ending, otherwise export")
+          "export, yaml, json or properties; default: by FILE's ending, and export for .jsonl, .json or none")
   private @Nullable String formatName;
+
+  @Option(
+      names = "--with-leases",
+      description = "also export the keys that have a lease, with the lease's time to live")
+  private boolean withLeases;
 
   @Option(names = "--force", description = "replace FILE if it exists")
   private boolean force;
@@ -125,10 +138,19 @@ public final class ExportCommand implements Runnable {
   /** A file that ends with .json keeps the lines, since scripts rely on that. */
   private Format format() {
     if (formatName == null) {
-      return Format.named(file.substring(file.lastIndexOf('.') + 1))
-          .filter(
-              found -> file.contains(".") && (found == Format.YAML || found == Format.PROPERTIES))
-          .orElse(Format.EXPORT);
+      String name = file.substring(file.lastIndexOf('/') + 1);
+      String ending = name.contains(".") ? name.substring(name.lastIndexOf('.') + 1) : "";
+      return switch (ending.toLowerCase(Locale.ROOT)) {
+        case "", "jsonl", "ndjson", "json" -> Format.EXPORT;
+        case "yaml", "yml" -> Format.YAML;
+        case "properties" -> Format.PROPERTIES;
+        default ->
+            throw new CliException(
+                CliException.USAGE,
+                "kvcli writes no ."
+                    + TerminalText.printable(ending)
+                    + " files; end the name with .jsonl, .yaml or .properties, or give --format");
+      };
     }
     return Format.named(formatName)
         .filter(found -> found != Format.ENV && found != Format.SPRING)
@@ -139,6 +161,7 @@ public final class ExportCommand implements Runnable {
   }
 
   private void exportFile() {
+    var _ = format(); // before a file is created
     Exported exported = export();
     if (file.equals("-")) {
       return; // standard output holds the keys and nothing else
@@ -195,7 +218,9 @@ public final class ExportCommand implements Runnable {
     private final Map<String, Long> leases = new HashMap<>();
     private final String folder = format() == Format.EXPORT ? prefix : Folders.of(prefix);
     private final @Nullable ConfigurationExport whole =
-        format() == Format.EXPORT ? null : new ConfigurationExport(format(), folder);
+        format() == Format.EXPORT ? null : new ConfigurationExport(folder, CONFIGURATION_BYTES_MAX);
+    private @Nullable Map<String, Object> pending; // the next line, which may be the last
+    private long leftOut;
     private long written;
     private long revision;
 
@@ -214,7 +239,18 @@ public final class ExportCommand implements Runnable {
         throw new CliException(CliException.REFUSED, "interrupted; nothing was exported");
       }
       if (whole != null) {
-        print(whole.finish(cli::hint));
+        switch (whole.finish(format())) {
+          case ConfigurationWriter.Written(String text) ->
+              print(text.getBytes(StandardCharsets.UTF_8));
+          case ConfigurationWriter.Refused refused -> throw refusal(refused);
+        }
+      }
+      printPending(written > 1 ? "last" : null);
+      if (leftOut > 0) {
+        cli.hint(
+            "Note: the export leaves out "
+                + Counts.keys(leftOut)
+                + " with a lease; --with-leases exports such keys too");
       }
       return new Exported(written, revision);
     }
@@ -228,14 +264,19 @@ public final class ExportCommand implements Runnable {
       if (value == null) {
         return true;
       }
+      if (data.hasNonNull("lease") && !withLeases) {
+        leftOut++;
+        return true;
+      }
       if (whole == null) {
         write(data, value);
-      } else {
-        whole.add(
-            data.path("key").asText(),
-            !data.has("key_base64"),
-            value,
-            data.hasNonNull("lease") || data.hasNonNull("ttl"));
+      } else if (whole.add(
+              data.path("key").asText(),
+              !data.has("key_base64"),
+              value,
+              data.hasNonNull("lease") || data.hasNonNull("ttl"))
+          instanceof ConfigurationWriter.Refused refused) {
+        throw refusal(refused);
       }
       progress.setDone(++written);
       return true;
@@ -267,8 +308,28 @@ public final class ExportCommand implements Runnable {
         long ofLease = leases.computeIfAbsent(data.path("lease").asText(), this::millisOf);
         left = left == null ? ofLease : Math.min(left, ofLease);
       }
-      print(PlainJson.of(KeyRecord.of(keyField, key, value, left).jsonFields()));
-      print(new byte[] {'\n'});
+      printPending(written == 1 ? "first" : null);
+      pending = KeyRecord.of(keyField, key, value, left).jsonFields();
+    }
+
+    private void printPending(@Nullable String mark) {
+      if (pending != null) {
+        if (mark != null) {
+          pending.put("mark", mark);
+        }
+        print(PlainJson.of(pending));
+        print(new byte[] {'\n'});
+      }
+    }
+
+    private static CliException refusal(ConfigurationWriter.Refused why) {
+      return new CliException(
+          CliException.REFUSED,
+          "the key "
+              + TerminalText.printable(why.key())
+              + " "
+              + why.reason()
+              + "; --format export holds all keys; nothing was exported");
     }
 
     private void print(byte[] bytes) {

@@ -1,5 +1,7 @@
 package io.raftkv.client.cli.command.data;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftkv.client.cli.command.kv.WholePlan;
 import io.raftkv.client.cli.context.CliContext;
 import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.io.Counts;
@@ -15,7 +17,6 @@ import io.raftkv.client.cli.migrate.etcd.EtcdSnapshot;
 import io.raftkv.client.cli.migrate.etcd.EtcdStore;
 import io.raftkv.client.cli.migrate.raftkv.ConfigurationImport;
 import io.raftkv.client.cli.migrate.raftkv.FileImport;
-import io.raftkv.client.cli.migrate.raftkv.ImportCheck;
 import io.raftkv.client.cli.migrate.raftkv.RaftKvStore;
 import io.raftkv.client.cli.migrate.raftkv.StoreImport;
 import io.raftkv.client.cli.transport.CommandChange;
@@ -48,7 +49,7 @@ import picocli.CommandLine.Parameters;
           + " Nested names are joined by /, and values stay as they were typed. In a directory,"
           + " each file is one key.",
       "All keys are checked against the server's limits before the first one is written. Times to live start again. The import is one change, which kvcli undo takes back. If it stops, the error message says how to continue.",
-      "With --delete, the prefix becomes equal to FILE. Up to 1,000 differences and 1 MiB are written atomically. Otherwise the server's other keys do not change.",
+      "With --delete, the prefix becomes equal to FILE. Up to 1,000 differences and 1 MiB are written atomically. Otherwise the server's other keys do not change, except for the elements that a list of FILE has lost.",
       "With --from-etcd, the command copies the keys and leases of a running etcd, follows"
           + " the changes there until you press Ctrl-C, and compares both sides. It exits with"
           + " 1 if a key is missing or different. With --from-etcd-snapshot, it copies the"
@@ -87,7 +88,7 @@ public final class ImportCommand implements Runnable {
       names = "--format",
       paramLabel = "NAME",
       description =
-          "export, properties, env, yaml, json, or spring for YAML as Spring Boot reads it; default: by the file's name and beginning")
+          "export, properties, env, yaml, json, or spring for YAML or a folder of application files as Spring Boot reads them; default: by the file's name and beginning")
   private @Nullable String formatName;
 
   @Option(
@@ -171,7 +172,8 @@ public final class ImportCommand implements Runnable {
   private void importStore(String address) {
     try (RaftKvStore to = store(cli.changeInSteps(message));
         EtcdStore from = etcd.connect(cli, FROM, address, to.timeout())) {
-      StoreImport steps = new StoreImport(from, to, prefix, options.delete, options.ignoreQuota);
+      StoreImport steps =
+          new StoreImport(from, to, prefix, options.delete, options.plan.ignoresQuota());
       if (options.dryRun) {
         runDry(steps, "source", address);
       } else {
@@ -183,7 +185,8 @@ public final class ImportCommand implements Runnable {
   private void importSnapshot(Path path) {
     try (EtcdSnapshot from = EtcdSnapshot.open(cli, path);
         RaftKvStore to = store(cli.changeInSteps(message))) {
-      StoreImport steps = new StoreImport(from, to, prefix, options.delete, options.ignoreQuota);
+      StoreImport steps =
+          new StoreImport(from, to, prefix, options.delete, options.plan.ignoresQuota());
       if (!options.dryRun) {
         Mirror.Copied copied = Mirror.once(cli, from, to, prefix, steps);
         if (cli.json()) {
@@ -230,8 +233,14 @@ public final class ImportCommand implements Runnable {
     }
     try {
       if (Files.isDirectory(file)) {
-        refuseIf(formatName != null, "--format does not", "a directory");
-        importConfiguration(file, ConfigurationImport.ofDirectory(file, Folders.of(prefix)));
+        boolean isOfSpring =
+            formatName != null && Format.named(formatName).equals(Optional.of(Format.SPRING));
+        refuseIf(formatName != null && !isOfSpring, "no --format but spring can", "a directory");
+        importConfiguration(
+            file,
+            isOfSpring
+                ? ConfigurationImport.ofSpringFolder(file, Folders.of(prefix))
+                : ConfigurationImport.ofDirectory(file, Folders.of(prefix)));
         return;
       }
       try (FileChannel input = SeekableInput.open(file, cli.in())) {
@@ -275,12 +284,21 @@ public final class ImportCommand implements Runnable {
     refuseIf(skip != 0, "--skip must", "a file from kvcli export, and without --delete");
     keys.losses().forEach(loss -> cli.err().println("Warning: " + loss));
     CommandChange change = cli.changeInSteps(message);
-    try (RaftKvStore to = store(change)) {
-      if (!options.dryRun || options.delete || options.exitCode || isReachable(to)) {
-        new SourceImport(cli, source, keys, Folders.of(prefix), options).run(to, change);
-      } else {
-        report("file", source.toString(), keys.keys().size(), 0);
+    try (WholePlan plan = new WholePlan(cli)) {
+      boolean onlyCompares = false;
+      try {
+        plan.requireWriter();
+      } catch (CliException error) {
+        onlyCompares = options.exitCode && error.exitCode() == CliException.NOT_AUTHORISED;
+        if (!onlyCompares) {
+          checkOnlyFile(error);
+          report("file", source.toString(), keys.keys().size(), 0);
+          return;
+        }
+        cli.hint("The keys are only compared, not checked for an import: " + error.text());
       }
+      new SourceImport(cli, source, keys, Folders.of(prefix), options)
+          .run(plan, change, onlyCompares);
     }
   }
 
@@ -293,20 +311,35 @@ public final class ImportCommand implements Runnable {
     if (lines.keys() == 0) {
       return 0;
     }
-    try (RaftKvStore to = store(cli.changeInSteps(message))) {
-      if (options.dryRun && !isReachable(to)) {
+    CommandChange change = cli.changeInSteps(message);
+    try (WholePlan plan = new WholePlan(cli)) {
+      try {
+        plan.requireWriter();
+      } catch (CliException error) {
+        checkOnlyFile(error);
         return lines.keys();
       }
-      long keys = new ImportCheck(to, options.ignoreQuota).run(lines, "", false);
-      if (options.dryRun) {
-
-        return keys;
+      ObjectNode request = options.plan.request(new byte[0]).put("overwrite", true);
+      long leftOut = plan.check(request, lines);
+      if (!options.dryRun) {
+        try (Interruption _ = Interruption.ofThisThread();
+            TaskProgress progress = cli.progress("Import", TaskProgress.Unit.KEYS)) {
+          lines.write(keys -> plan.writeBatch(request, keys, change), progress);
+        }
       }
-      try (Interruption _ = Interruption.ofThisThread();
-          TaskProgress progress = cli.progress("Import", TaskProgress.Unit.KEYS)) {
-        return lines.write(to, progress);
-      }
+      return lines.keys() - leftOut;
     }
+  }
+
+  /** Throws the error of a server, unless none answers and a plain dry run can do without one. */
+  private void checkOnlyFile(CliException error) {
+    if (!options.dryRun
+        || options.delete
+        || options.exitCode
+        || error.exitCode() != CliException.UNREACHABLE) {
+      throw error;
+    }
+    cli.hint("Only the file is checked, not the limits of the server: " + error.text());
   }
 
   /** Returns whether a server reports its limits. A dry run can check a file without one. */
@@ -315,10 +348,7 @@ public final class ImportCommand implements Runnable {
       var _ = to.limits();
       return true;
     } catch (CliException error) {
-      if (error.exitCode() != CliException.UNREACHABLE) {
-        throw error;
-      }
-      cli.hint("Only the file is checked, not the limits of the server: " + error.text());
+      checkOnlyFile(error);
       return false;
     }
   }

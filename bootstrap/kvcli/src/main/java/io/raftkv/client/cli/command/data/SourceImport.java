@@ -1,20 +1,22 @@
 package io.raftkv.client.cli.command.data;
 
-import io.raftkv.client.cli.command.kv.SourceDiff;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftkv.client.cli.command.kv.PlanOptions;
+import io.raftkv.client.cli.command.kv.WholePlan;
 import io.raftkv.client.cli.context.CliContext;
 import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.io.Counts;
-import io.raftkv.client.cli.io.Interruption;
 import io.raftkv.client.cli.io.PlainJson;
 import io.raftkv.client.cli.migrate.raftkv.ConfigurationImport;
-import io.raftkv.client.cli.migrate.raftkv.ImportCheck;
-import io.raftkv.client.cli.migrate.raftkv.RaftKvStore;
+import io.raftkv.client.cli.migrate.raftkv.ImportEntry;
 import io.raftkv.client.cli.transport.CommandChange;
-import io.raftkv.terminal.TaskProgress;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** One import of keys that are all in memory. It writes only those that differ. */
@@ -64,10 +66,7 @@ final class SourceImport {
             "with --delete, write only if FILE and the prefix are as the dry run that printed STATE saw them")
     @Nullable String state;
 
-    @Option(
-        names = "--ignore-quota",
-        description = "begin even if the keys seem not to fit into the server's memory")
-    boolean ignoreQuota;
+    @Mixin final PlanOptions plan = new PlanOptions();
   }
 
   SourceImport(
@@ -79,90 +78,81 @@ final class SourceImport {
     this.options = options;
   }
 
-  void run(RaftKvStore to, CommandChange change) {
-    if (options.delete && keys.keys().isEmpty()) {
-      throw new CliException(
-          CliException.REFUSED,
-          source
-              + " has no keys, so --delete would delete all; check it, or use kvcli delete --prefix; nothing was written");
+  /**
+   * Plans the import, and writes it unless this is a dry run.
+   *
+   * @param onlyCompares whether the caller may not write, and only asks for the differences
+   */
+  void run(WholePlan plan, CommandChange change, boolean onlyCompares) {
+    ObjectNode request =
+        options
+            .plan
+            .request(prefix.getBytes(StandardCharsets.UTF_8))
+            .put("delete", options.delete)
+            .put("overwrite", !options.delete) // nobody has seen a preview
+            .put("keep_hidden", keys.isOfDirectory())
+            .put("compare_only", onlyCompares)
+            .put("if_state", options.state);
+    if (options.dryRun || options.delete) {
+      plan.show(options.dryRun, options.values);
     }
-    check(to);
-    try (SourceDiff diff = new SourceDiff(cli, keys.keys(), prefix)) {
-      if (Files.isDirectory(source)) {
-        diff.leaveOut(name -> name.startsWith(".") || name.contains("/."));
+    List<ImportEntry> entries = keys.entries();
+    JsonNode last = plan.read(request, entries, options.dryRun);
+    plan.printNotes(last, options.delete);
+    Totals totals = Totals.of(last);
+    if (!options.dryRun) {
+      if (options.delete && totals.differ() && !options.yes && cli.isTerminal()) {
+        if (cli.isShell()) {
+          throw new CliException(CliException.USAGE, "in the shell, give --dry-run or --yes");
+        }
+        cli.confirm("Write these changes?");
+        totals = Totals.of(plan.read(request.put("if_state", totals.state), entries, false));
       }
-      if (options.dryRun || options.delete) {
-        diff.show(options.dryRun, options.values);
-      }
-      if (options.delete) {
-        diff.comparePrefix();
-      } else {
-        diff.compareOwnKeys();
-      }
-      if (options.state != null) {
-        diff.requireState(options.state);
-      }
-      if (!options.dryRun) {
-        write(diff, to, change);
-      }
-      report(diff, change);
-      if (options.exitCode && !diff.isEmpty()) {
-        cli.out().flush();
-        throw new CliException(CliException.DIFFERENT, "the store differs from '" + source + "'");
-      }
+      plan.write(change);
     }
-  }
-
-  private void check(RaftKvStore to) {
-    try {
-      var _ = new ImportCheck(to, options.ignoreQuota).run(keys, prefix, options.delete);
-    } catch (CliException error) {
-      if (!options.exitCode || error.exitCode() != CliException.NOT_AUTHORISED) {
-        throw error;
-      }
-      cli.hint("The keys are only compared, not checked for an import: " + error.text());
-      return;
-    }
-    if (options.delete && !to.limits().mayWriteAll(prefix)) {
-      cli.hint(
-          "Warning: your rights cover only a part of the prefix; keys that you may not read stay");
+    report(totals, plan.shown(), change);
+    if (options.exitCode && totals.differ()) {
+      cli.out().flush();
+      throw new CliException(CliException.DIFFERENT, "the store differs from '" + source + "'");
     }
   }
 
-  private void write(SourceDiff diff, RaftKvStore to, CommandChange change) {
-    if (!options.delete) {
-      try (Interruption _ = Interruption.ofThisThread();
-          TaskProgress progress = cli.progress("Import", TaskProgress.Unit.KEYS)) {
-        ConfigurationImport.write(diff.toWrite(), to, progress);
-      }
-      return;
+  /** The numbers of keys by what an import does with them, and the checksum of its plan. */
+  private record Totals(long create, long change, long delete, long unchanged, String state) {
+    static Totals of(JsonNode last) {
+      JsonNode all = last.path("totals");
+      return new Totals(
+          all.path("create").asLong(),
+          all.path("change").asLong(),
+          all.path("delete").asLong(),
+          all.path("unchanged").asLong(),
+          last.path("state").asText());
     }
-    cli.out().flush();
-    if (!diff.isEmpty() && !options.yes && cli.isTerminal()) {
-      if (cli.isShell()) {
-        throw new CliException(CliException.USAGE, "in the shell, give --dry-run or --yes");
-      }
-      cli.confirm("Write these changes?");
-      diff.requireUnchanged();
+
+    boolean differ() {
+      return create + change + delete > 0;
     }
-    diff.write(change);
+
+    long count() {
+      return create + change + unchanged;
+    }
   }
 
-  private void report(SourceDiff diff, CommandChange change) {
-    SourceDiff.Totals totals = diff.totals();
+  private void report(Totals totals, List<JsonNode> shown, CommandChange change) {
+    boolean deletes = options.delete || totals.delete() > 0; // the elements that a list has lost
     if (cli.json()) {
-      cli.print(jsonFields(diff, change));
+      cli.print(jsonFields(totals, shown, change));
     } else if (options.dryRun) {
-      String deletions = options.delete ? totals.delete() + " to delete, " : "";
+      String deletions = deletes ? totals.delete() + " to delete, " : "";
       cli.out()
           .println(
               "'%s' is sound: %s to create, %s to change, %s%s unchanged"
                   .formatted(
                       source, totals.create(), totals.change(), deletions, totals.unchanged()));
-      if (options.delete && !diff.isEmpty()) {
+      if (options.delete && totals.differ()) {
         cli.out()
             .println(
-                "--if-state " + diff.state() + " writes this only if nobody else writes first");
+                "--if-state " + totals.state() + " writes this only if nobody else writes first");
       }
     } else {
       String counts =
@@ -170,19 +160,19 @@ final class SourceImport {
               .formatted(totals.create(), totals.change(), totals.delete(), totals.unchanged());
       cli.out()
           .println(
-              "Imported %s from '%s'".formatted(Counts.keys(keys.keys().size()), source)
-                  + (options.delete ? counts : ""));
+              "Imported %s from '%s'".formatted(Counts.keys(totals.count()), source)
+                  + (deletes ? counts : ""));
     }
   }
 
-  private Map<String, Object> jsonFields(SourceDiff diff, CommandChange change) {
-    SourceDiff.Totals totals = diff.totals();
+  private Map<String, Object> jsonFields(
+      Totals totals, List<JsonNode> shown, CommandChange change) {
     Map<String, Object> fields =
         PlainJson.fields(
             "file",
             source.toString(),
             "count",
-            keys.keys().size(),
+            totals.count(),
             "dry_run",
             options.dryRun,
             "status",
@@ -190,11 +180,14 @@ final class SourceImport {
     fields.putAll(
         PlainJson.fields(
             "create", totals.create(), "change", totals.change(), "unchanged", totals.unchanged()));
+    if (options.delete || totals.delete() > 0) {
+      fields.put("deleted", totals.delete());
+    }
     if (options.delete) {
-      fields.putAll(PlainJson.fields("deleted", totals.delete(), "state", diff.state()));
+      fields.put("state", totals.state());
     }
     if (options.dryRun || options.delete) {
-      fields.put("keys", diff.shown());
+      fields.put("keys", shown);
     }
     if (!change.id().isEmpty()) {
       fields.put("change_id", change.id());

@@ -60,17 +60,8 @@ final class ChangeIds {
     return cut < 0 ? list : list.substring(0, cut) + ",…";
   }
 
-  /** Returns the ids, without the revisions. */
-  Set<String> ids() {
-    return Set.copyOf(ids);
-  }
-
   boolean isEmpty() {
     return count == 0 && ids.isEmpty();
-  }
-
-  boolean isSingleRevision() {
-    return count == 1 && ids.isEmpty();
   }
 
   /** Returns a part with RaftKV's revisions in place of those of etcd's API. */

@@ -19,20 +19,6 @@ final class ChangeRows {
   private final Deque<JsonNode> waiting = new ArrayDeque<>();
   private @Nullable String cursor = ""; // null after the last page
 
-  /** The numbers of keys in some rows. */
-  record Totals(long written, long deleted) {
-    static final Totals NONE = new Totals(0, 0);
-
-    Totals plus(JsonNode row) {
-      return new Totals(
-          written + row.path("written").asLong(), deleted + row.path("deleted").asLong());
-    }
-
-    long keys() {
-      return written + deleted;
-    }
-  }
-
   /** Creates a list that has read nothing. The function returns the page for a cursor. */
   ChangeRows(Function<String, JsonNode> pages) {
     this.pages = pages;

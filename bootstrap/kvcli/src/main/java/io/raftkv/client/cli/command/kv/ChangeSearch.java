@@ -1,16 +1,12 @@
 package io.raftkv.client.cli.command.kv;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.client.cli.command.kv.ChangeRows.Totals;
 import io.raftkv.client.cli.context.CliContext;
 import io.raftkv.client.cli.io.CliException;
-import io.raftkv.client.cli.io.Counts;
 import io.raftkv.client.cli.transport.KeyEncoding;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -99,55 +95,5 @@ final class ChangeSearch {
             ? server.changes(prefix, "&change=" + row.path("id").asText()).next()
             : null;
     return whole == null ? row : whole;
-  }
-
-  /**
-   * Says what an undo of these changes leaves, or cannot know.
-   *
-   * @param isNamed whether the user has named the changes, and so may mean only a part of one
-   */
-  void checkLimits(ChangeIds changes, boolean isNamed) {
-
-    Totals inside = Totals.NONE;
-    boolean mayBeStep = false;
-    Set<String> unknown = new TreeSet<>(changes.ids());
-    ChangeRows rows = server.changes(prefix, "&limit=0&change=" + changes);
-    for (JsonNode row = rows.next(); row != null; row = rows.next()) {
-      inside = inside.plus(row);
-      unknown.remove(row.path("id").asText());
-      mayBeStep |=
-          !row.has("change") && (ChangeRows.keys(row) > 1 || row.path("id").asText().contains(":"));
-    }
-    if (!unknown.isEmpty() && inside.keys() > 0) {
-      throw new CliException(
-          CliException.REFUSED,
-          "the history has no change "
-              + String.join(",", unknown)
-              + " of these keys; nothing was changed");
-    }
-    if (mayBeStep && changes.isSingleRevision()) {
-      cli.hint(
-          "Note: this write has no change id. If it was one step of a larger command, the"
-              + " history does not link the other steps; see kvcli changes, and give --change a list");
-    }
-    if (!prefix.isEmpty() && inside.keys() > 0) {
-      checkOutside(changes, inside, isNamed);
-    }
-  }
-
-  private void checkOutside(ChangeIds changes, Totals inside, boolean isNamed) {
-    Totals all = server.totalsOf(changes);
-    String whole = "kvcli undo --change " + ChangeIds.shortened(changes.toString());
-    if (!isNamed && inside.written() > 0 && all.deleted() > inside.deleted()) {
-      throw new CliException(
-          CliException.REFUSED,
-          "the change has also deleted keys outside of the prefix, as a rename does; %s undoes all of it, and with a PREFIX only that part; nothing was changed"
-              .formatted(whole));
-    }
-    if (all.keys() > inside.keys()) {
-      cli.hint(
-          "Warning: the change also has %s outside of the prefix, which this undo leaves; %s undoes all of it"
-              .formatted(Counts.keys(all.keys() - inside.keys()), whole));
-    }
   }
 }

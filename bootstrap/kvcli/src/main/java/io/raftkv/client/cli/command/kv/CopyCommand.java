@@ -1,11 +1,12 @@
 package io.raftkv.client.cli.command.kv;
 
-import com.google.protobuf.ByteString;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.client.cli.context.CliContext;
 import io.raftkv.client.cli.context.CommandModel;
 import io.raftkv.client.cli.io.Counts;
 import io.raftkv.client.cli.io.Folders;
 import io.raftkv.client.cli.io.PlainJson;
+import io.raftkv.client.cli.transport.CommandChange;
 import io.raftkv.client.cli.transport.HttpReply;
 import io.raftkv.client.cli.transport.HttpTransport;
 import io.raftkv.client.cli.transport.KeyEncoding;
@@ -17,6 +18,7 @@ public final class CopyCommand implements Runnable {
   private final String name;
   private final String done;
 
+  private final PlanOptions planOptions = new PlanOptions();
   private String key = "";
   private String to = "";
   private boolean base64;
@@ -50,7 +52,17 @@ public final class CopyCommand implements Runnable {
             "--prefix",
             isPrefix,
             given -> isPrefix = given,
-            "KEY and NEW are folders; a key in NEW may exist only with the same value")
+            "KEY and NEW are folders; a key in NEW may exist only with the same value, deadline and lease")
+        .flag(
+            PlanOptions.WITH_LEASES,
+            planOptions.withLeases,
+            given -> planOptions.withLeases = given,
+            "with --prefix, " + PlanOptions.WITH_LEASES_HELP)
+        .flag(
+            PlanOptions.IGNORE_QUOTA,
+            planOptions.ignoresQuota,
+            given -> planOptions.ignoresQuota = given,
+            "with --prefix, " + PlanOptions.IGNORE_QUOTA_HELP)
         .message(given -> message = given)
         .flag(KeyEncoding.OPTION, base64, given -> base64 = given, KeyEncoding.HELP)
         .spec();
@@ -68,9 +80,21 @@ public final class CopyCommand implements Runnable {
   private void copyFolder() {
     String from = base64 ? key : Folders.of(key);
     String into = base64 ? to : Folders.of(to);
-    long keys =
-        FolderCopy.run(
-            cli, bytes(from), bytes(into), name.equals("rename"), cli.changeInSteps(message));
+    boolean moves = name.equals("rename");
+    CommandChange change = cli.changeInSteps(message);
+    long keys;
+    try (WholePlan plan = new WholePlan(cli)) {
+      plan.requireWriter();
+      JsonNode last =
+          plan.read(
+              planOptions
+                  .request(bytes(into))
+                  .put("copy_of_base64", bytes(from))
+                  .put("rename", moves));
+      plan.printNotes(last, true);
+      plan.write(change);
+      keys = last.at("/totals/create").asLong() + last.at("/totals/unchanged").asLong();
+    }
     if (cli.json()) {
       cli.print(PlainJson.fields("prefix", from, "to", into, "count", keys, "status", "success"));
     } else {
@@ -87,8 +111,8 @@ public final class CopyCommand implements Runnable {
     }
   }
 
-  private ByteString bytes(String argument) {
-    return ByteString.copyFrom(KeyEncoding.of(base64).parse(argument).toByteArray());
+  private byte[] bytes(String argument) {
+    return KeyEncoding.of(base64).parse(argument).toByteArray();
   }
 
   private void copyKey() {

@@ -49,7 +49,7 @@ public final class DiffCommand implements Runnable {
     }
     count = 0;
     try (UndoCalls server = new UndoCalls(cli, KeyEncoding.of(base64))) {
-      server.diff(prefix, moment, values, false, page -> page.path("changes").forEach(this::print));
+      server.diff(prefix, moment, values, page -> page.path("changes").forEach(this::print));
     }
     if (!cli.json()) {
       cli.out().println(count + (count == 1 ? " key differs" : " keys differ") + " from " + moment);

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.client.cli.context.CliContext;
 import io.raftkv.client.cli.io.JsonText;
 import io.raftkv.client.cli.io.PlainJson;
+import io.raftkv.client.cli.io.TerminalText;
 import io.raftkv.client.cli.io.ValueDiff;
 import io.raftkv.client.cli.transport.KeyEncoding;
 import java.util.ArrayList;
@@ -12,9 +13,8 @@ import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Prints the keys of a plan, and counts them. The changes are those of {@code GET /diff}. */
+/** Prints the keys of a plan, and counts them. The changes are those of {@code POST /plan}. */
 final class PlanPreview {
-  static final String CHANGED = "it has changed since the plan";
 
   /** The number of keys that a plan shows, except in a dry run. As many removals are shown too. */
   private static final int SHOWN_MAX = 20;
@@ -49,6 +49,10 @@ final class PlanPreview {
     return restore + reset + remove;
   }
 
+  boolean showsValues() {
+    return showsValues;
+  }
+
   long skipped() {
     return skipped;
   }
@@ -59,12 +63,12 @@ final class PlanPreview {
     String action = count(change);
     if (cli.json() && words.equals(Words.IMPORT)) {
       ObjectNode listed = JsonText.MAPPER.createObjectNode().put("action", action);
-      listed.setAll((ObjectNode) change);
+      listed.setAll(((ObjectNode) change.deepCopy()).retain("key", "key_base64", "old", "new"));
       // An import's preview has the store's version in "new", and the file's in "old".
       JsonNode stored = listed.remove("new");
       listed.set("new", listed.remove("old"));
       listed.set("old", stored);
-      keys.add(printed(listed.without("kind")));
+      keys.add(printed(listed));
     }
     boolean isEarly = planned() <= SHOWN_MAX || (!change.hasNonNull("old") && remove <= SHOWN_MAX);
     if (cli.json() && showsAll && words.equals(Words.REVERT)) {
@@ -81,12 +85,11 @@ final class PlanPreview {
 
   /** Returns the change as JSON may show it. Values may be secrets, and pipes end in logs. */
   private JsonNode printed(JsonNode change) {
-    if (showsValues) {
-      return change;
+    ObjectNode copy = ((ObjectNode) change.deepCopy()).without("step");
+    if (!showsValues) {
+      copy.findParents("value_base64")
+          .forEach(version -> ((ObjectNode) version).remove("value_base64"));
     }
-    JsonNode copy = change.deepCopy();
-    copy.findParents("value_base64")
-        .forEach(version -> ((ObjectNode) version).remove("value_base64"));
     return copy;
   }
 
@@ -105,7 +108,9 @@ final class PlanPreview {
   }
 
   private static boolean expires(JsonNode version) {
-    return version.has("deadline_millis") || version.hasNonNull("lease");
+    return version.has("deadline_millis")
+        || version.has("ttl_millis")
+        || version.hasNonNull("lease");
   }
 
   private static byte @Nullable [] valueOf(JsonNode version) {
@@ -132,33 +137,19 @@ final class PlanPreview {
     };
   }
 
-  /**
-   * Adds a key that is left as it is.
-   *
-   * @param ifChanged the words for the obstacle {@code changed}
-   */
-  void skip(JsonNode received, String ifChanged) {
+  /** Adds a key that is left as it is. */
+  void skip(JsonNode received) {
     JsonNode change = encoding.recoded(received);
     skipped++;
     cli.out()
         .println(
             cli.json()
                 ? printed(change).toString()
-                : "skip     " + UndoCalls.key(change) + ": " + reason(change, ifChanged));
+                : "skip     " + UndoCalls.key(change) + ": " + reason(change));
   }
 
-  static String reason(JsonNode change, String ifChanged) {
-    String obstacle = change.path("obstacle").asText();
-    return switch (obstacle) {
-      case "changed" -> ifChanged;
-      case "lease_ended" -> "its lease has ended";
-      case "lock" -> "it belongs to a lock";
-      case "expired" -> "its time to live is over";
-      case "forbidden" -> "you may not write it";
-      case "too_large" -> "it exceeds the server's limits";
-
-      default -> obstacle;
-    };
+  static String reason(JsonNode change) {
+    return TerminalText.printable(change.path("reason").asText());
   }
 
   /** Prints the numbers. The plan's goal is a field in JSON, and a title otherwise. */

@@ -17,16 +17,12 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.UUID;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -49,11 +45,11 @@ final class PlanRun {
   private final UndoCalls server;
   private final PlanPreview preview;
   private final ChangeIds written = new ChangeIds();
+  private final LeftOutKeys leftOut = new LeftOutKeys();
   private Path path = Path.of(""); // of the saved plan, once the store is known
   private boolean isOneByOne;
   private boolean isResumed;
   private boolean isIncomplete;
-  private final Set<String> partlyUndone = new TreeSet<>();
   private long reverted;
   private long pendingRequests;
 
@@ -150,23 +146,39 @@ final class PlanRun {
   /**
    * Makes a new plan, shows it, asks, and writes.
    *
-   * @param diff passes each page to its argument
+   * @param request the body of {@code POST /plan}
    * @param choices says how to go on with an unfinished plan
    */
-  void begin(
-      PlanFile.Goal goal,
-      Consumer<Consumer<JsonNode>> diff,
-      Function<PlanFile.Goal, String> choices)
+  void begin(PlanFile.Goal goal, ObjectNode request, Function<PlanFile.Goal, String> choices)
       throws IOException {
     if (!dryRun) {
       server.refuseStandby();
     }
     var _ = cli.change(goal.message()); // refuses a long message before the question
     try (PlanFile draft = PlanFile.draft(dryRun ? goal : goal.asChange(server.beginChange()))) {
-      diff.accept(page -> addToPlan(page, draft, goal));
+      boolean hasValues = !dryRun || preview.showsValues();
+      boolean hasPresent = kind == Kind.UNDO || !cli.json() || preview.showsValues();
+      PlanPages pages =
+          new PlanPages(
+              server,
+              request.put("values", hasValues).put("new_values", hasPresent),
+              page -> show(page, goal),
+              step -> {
+                if (!dryRun) {
+                  requestsFor(step.body()).forEach(draft::add);
+                }
+              });
+      var _ = pages.readAll();
+      pages.requireWritable("; nothing was changed");
       printPlan(goal);
-      if (kind == Kind.UNDO) {
-        printLimitsOfUndo();
+      leftOut.print(cli);
+      if (pages.hasSkippedLease()) {
+        cli.hint("Note: " + PlanOptions.WITH_LEASES + " writes keys with a lease too");
+      }
+      if (kind == Kind.UNDO && preview.planned() + preview.skipped() == 0) {
+        throw new CliException(
+            CliException.REFUSED,
+            "there is nothing to undo: the keys have their old state, or the history has no such change of them");
       }
       if (!dryRun && preview.planned() > 0) {
         confirm(kind == Kind.UNDO ? "Undo this change?" : "Revert these keys?");
@@ -177,22 +189,42 @@ final class PlanRun {
     }
   }
 
-  private void printLimitsOfUndo() {
-    cli.out().flush();
-    if (isIncomplete) {
+  private void show(JsonNode page, PlanFile.Goal goal) {
+    if (!page.has("refusal")) {
+      printLimitsOfUndo(page, goal);
+    }
+    for (JsonNode change : page.path("changes")) {
+      if (change.has("step")) {
+        preview.show(change);
+      } else if (!leftOut.add(change)) {
+        preview.skip(change);
+      }
+    }
+  }
+
+  /** Says what an undo leaves, or cannot know. Only the first page of its plan tells that. */
+  private void printLimitsOfUndo(JsonNode page, PlanFile.Goal goal) {
+    if (page.path("incomplete").asBoolean()) {
+      isIncomplete = true;
       cli.hint(
           "Warning: the history may have dropped the first writes of this change; a backup has the keys from before them");
     }
-    for (String id : partlyUndone) {
+    for (JsonNode id : page.path("steps_of")) {
       cli.hint(
           "Warning: these revisions belong to a change that may have further ones; --change "
-              + id
+              + id.asText()
               + " undoes all of it");
     }
-    if (preview.planned() + preview.skipped() == 0) {
-      throw new CliException(
-          CliException.REFUSED,
-          "there is nothing to undo: the keys have their old state, or the history has no such change of them");
+    if (page.path("may_be_step").asBoolean()) {
+      cli.hint(
+          "Note: this write has no change id. If it was one step of a larger command, the"
+              + " history does not link the other steps; see kvcli changes, and give --change a list");
+    }
+    if (page.path("keys_outside").asLong() > 0) {
+      cli.hint(
+          "Warning: the change also has %s outside of the prefix, which this undo leaves; kvcli undo --change %s undoes all of it"
+              .formatted(
+                  Counts.keys(page.path("keys_outside").asLong()), ChangeIds.shortened(goal.to())));
     }
   }
 
@@ -252,38 +284,6 @@ final class PlanRun {
     AtomicFile.syncFolderOf(path);
   }
 
-  private void addToPlan(JsonNode page, PlanFile plan, PlanFile.Goal goal) {
-    List<JsonNode> all = new ArrayList<>();
-    page.path("changes").forEach(all::add);
-    isIncomplete |= page.path("incomplete").asBoolean();
-    page.path("steps_of").forEach(id -> partlyUndone.add(id.asText()));
-    if (kind == Kind.UNDO) { // what the undo deletes comes first
-      all.sort(Comparator.comparing(change -> change.hasNonNull("old")));
-    }
-    List<JsonNode> changes = new ArrayList<>();
-    for (JsonNode change : all) {
-      if (change.has("obstacle")) {
-        preview.skip(
-            change, kind == Kind.UNDO ? "it has changed again since" : PlanPreview.CHANGED);
-      } else if (!goal.keepCreated() || change.hasNonNull("old")) {
-        preview.show(change);
-        changes.add(((ObjectNode) change).without("new"));
-      }
-    }
-    if (!dryRun) {
-      requestsFor(changes).forEach(plan::add);
-    }
-  }
-
-  private List<byte[]> requestsFor(List<JsonNode> changes) {
-    List<byte[]> requests = new ArrayList<>();
-    int step = isOneByOne ? 1 : changes.size();
-    for (int i = 0; i < changes.size(); i += step) {
-      requests.add(PlainJson.of(Map.of("changes", changes.subList(i, i + step))));
-    }
-    return requests;
-  }
-
   private void printPlan(PlanFile.Goal goal) {
     if (kind == Kind.UNDO) {
       preview.printTotals("change", goal.to(), "change " + ChangeIds.shortened(goal.to()));
@@ -305,9 +305,20 @@ final class PlanRun {
     server.writing(new CommandChange(goal.change(), goal.message()));
     int damaged;
     try {
-      damaged = plan.forEachPending(isOneByOne ? this::sendOneByOne : this::send);
+      damaged = plan.forEachPending(saved -> sendAll(saved, goal.change()));
     } catch (CliException error) {
-      cli.hint(kept);
+      boolean isConflict = error instanceof StepConflict;
+      if (isConflict && reverted == 0 && !isResumed) {
+        deletePlan();
+        throw new CliException(
+            error.exitCode(), error.text() + "; nothing was changed; repeat the command");
+      }
+      cli.hint(
+          isConflict
+              ? "The plan stays in "
+                  + path
+                  + "; give it up with --abandon, and then repeat the command"
+              : kept);
       throw new CliException(
           error.exitCode(),
           "stopped after "
@@ -331,7 +342,7 @@ final class PlanRun {
   }
 
   private void printResult(String id) {
-    boolean namesChange = kind == Kind.UNDO && !written.isEmpty();
+    boolean namesChange = kind == Kind.UNDO && (id.isEmpty() ? !written.isEmpty() : reverted > 0);
     String change = id.isEmpty() ? written.toString() : id;
     if (cli.json()) {
       Map<String, Object> fields =
@@ -351,25 +362,43 @@ final class PlanRun {
     cli.out().flush();
   }
 
-  /** Splits a request, because an earlier run may have saved it with several keys. */
-  private boolean sendOneByOne(byte[] saved) {
-    List<JsonNode> changes = new ArrayList<>();
-    PlainJson.read(saved).path("changes").forEach(changes::add);
+  /** Returns a step as it is to be sent: whole, or with one request for each key. */
+  private List<byte[]> requestsFor(byte[] step) {
+    return isOneByOne
+        ? PlainJson.read(step)
+            .path("changes")
+            .valueStream()
+            .map(change -> PlainJson.of(Map.of("changes", List.of(change))))
+            .toList()
+        : List.of(step);
+  }
+
+  /** Sends a saved request, which an earlier run may not have split. Returns whether it is done. */
+  private boolean sendAll(byte[] saved, String change) {
     boolean isDone = true;
-    for (byte[] request : requestsFor(changes)) {
-      isDone &= send(request);
+    for (byte[] request : requestsFor(saved)) {
+      isDone &= send(request, change);
     }
     return isDone;
   }
 
-  /** Sends a request, and returns whether it is done. */
-  private boolean send(byte[] request) {
-    JsonNode result = server.revert(request);
+  private boolean send(byte[] request, String change) {
+    // A later run gets the same idempotency key, and so the outcome of a step that was under way.
+    String name = change + new String(request, StandardCharsets.UTF_8);
+    JsonNode result =
+        server.write(
+            request,
+            change.isEmpty()
+                ? UUID.randomUUID()
+                : UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)));
+    if (!result.path("skipped").isEmpty() && PlainJson.read(request).has("atomic")) {
+      StepConflict.throwIfSkipped(result);
+    }
     reverted += result.path("reverted").asLong();
-    if (kind == Kind.UNDO) {
+    if (kind == Kind.UNDO && change.isEmpty()) {
       result.path("change_ids").forEach(id -> written.add(id.asText()));
     }
-    result.path("skipped").forEach(change -> preview.skip(change, PlanPreview.CHANGED));
+    result.path("skipped").forEach(preview::skip);
     boolean isDone = result.findValuesAsText("obstacle").stream().noneMatch(REMOVABLE::contains);
     pendingRequests += isDone ? 0 : 1;
     return isDone;

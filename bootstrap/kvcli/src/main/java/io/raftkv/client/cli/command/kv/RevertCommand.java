@@ -1,5 +1,6 @@
 package io.raftkv.client.cli.command.kv;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.client.cli.context.CliContext;
 import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.io.Moment;
@@ -9,6 +10,7 @@ import io.raftkv.client.cli.transport.KeyEncoding;
 import java.time.Duration;
 import java.time.Instant;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -50,6 +52,8 @@ public final class RevertCommand implements Runnable {
 
   @Option(names = "--values", description = "show values even if the output is no terminal")
   private boolean values;
+
+  @Mixin private final PlanOptions planOptions = new PlanOptions();
 
   @Option(names = "--yes", description = "do not ask")
   private boolean yes;
@@ -105,12 +109,21 @@ public final class RevertCommand implements Runnable {
                         Instant.now(),
                         "",
                         message.isEmpty() ? "revert to " + moment : message),
-                    pages ->
-                        run.server()
-                            .diff(prefix, moment, !dryRun || !cli.json(), keepCreated, pages),
+                    request(moment),
                     RevertCommand::choices);
               }
             });
+  }
+
+  private ObjectNode request(Moment moment) {
+    ObjectNode request =
+        planOptions
+            .request(KeyEncoding.of(base64).parse(prefix).toByteArray())
+            .put("keep_created", keepCreated);
+    Instant time = moment.time();
+    return time == null
+        ? request.put("revision", moment.revision())
+        : request.put("since", time.toString());
   }
 
   /** Returns whether this command asks for what a saved plan does. */

@@ -13,6 +13,8 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Map;
+import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
@@ -27,7 +29,6 @@ final class UndoCalls implements AutoCloseable {
   private final PrintStream out;
   private boolean wasServed;
   private boolean isStandby;
-  private int atomicChanges;
 
   UndoCalls(CliContext cli, KeyEncoding encoding) {
     this.encoding = encoding;
@@ -52,17 +53,12 @@ final class UndoCalls implements AutoCloseable {
   String keySpace() {
     JsonNode json = send("GET", "/revert", new byte[0]).orFail().json();
     isStandby = json.path("standby").asBoolean();
-    atomicChanges = json.path("atomic_changes").asInt();
+
     return json.path("key_space").asText();
   }
 
   KeyEncoding encoding() {
     return encoding;
-  }
-
-  /** Returns the most keys of an atomic revert, by the response to {@link #keySpace}. */
-  int atomicChanges() {
-    return atomicChanges;
   }
 
   /** Returns the id for a new change. */
@@ -85,31 +81,18 @@ final class UndoCalls implements AutoCloseable {
   }
 
   /** Passes each page of the differences from an earlier state to the consumer. */
-  void diff(
-      String prefix, Moment since, boolean values, boolean keepCreated, Consumer<JsonNode> pages) {
+  void diff(String prefix, Moment since, boolean values, Consumer<JsonNode> pages) {
     String target =
         encoding.target("/diff?prefix=", prefix, "")
             + (since.time() == null ? "&revision=" + since.revision() : "&since=" + since.time())
             + "&values="
             + values
             + (values ? "&new_values=true" : "")
-            + (keepCreated ? "&keep_created=true" : "")
             + "&cursor=";
     String cursor = "";
     do {
       JsonNode page = call("GET", target + cursor, new byte[0], "changes");
 
-      pages.accept(page);
-      cursor = page.path("next_cursor").asText();
-    } while (!cursor.isEmpty());
-  }
-
-  /** Passes what some changes have done to the consumer, with old and new values, in pages. */
-  void diffOfChange(String prefix, String id, Consumer<JsonNode> pages) {
-    String target = encoding.target("/diff?prefix=", prefix, "&values=true&change=" + id);
-    String cursor = "";
-    do {
-      JsonNode page = call("GET", target + "&cursor=" + cursor, new byte[0], "changes");
       pages.accept(page);
       cursor = page.path("next_cursor").asText();
     } while (!cursor.isEmpty());
@@ -129,45 +112,41 @@ final class UndoCalls implements AutoCloseable {
         cursor -> call("GET", target + "&by=change&cursor=" + cursor, new byte[0], "changes"));
   }
 
-  /** Returns what changes have done in the whole store; nothing if that is unknown. */
-  ChangeRows.Totals totalsOf(ChangeIds changes) {
-    String target = "/changes?limit=0&change=" + changes;
-    if (send("GET", target, new byte[0]).json().path("code").asText().equals("several_shards")) {
-      return ChangeRows.Totals
-          .NONE; // a revision without its shard means something only within the prefix
-    }
-    ChangeRows.Totals keys = ChangeRows.Totals.NONE;
-    ChangeRows rows = rows(target);
-    for (JsonNode row = rows.next(); row != null; row = rows.next()) {
-      keys = keys.plus(row);
-    }
-    return keys;
-  }
-
-  JsonNode revert(byte[] body) {
-    return call("POST", "/revert", body, "skipped");
+  /** Writes a step of a plan. A retry gets the outcome of the first attempt, by the key. */
+  JsonNode write(byte[] step, UUID idempotencyKey) {
+    return jsonOf(
+        send("POST", "/revert", step, Map.of("Idempotency-Key", idempotencyKey.toString())),
+        "skipped");
   }
 
   /** Returns the response. A server that has never responded gets no retry. */
   HttpReply send(String method, String target, byte[] body) {
+    return send(method, target, body, Map.of());
+  }
+
+  private HttpReply send(String method, String target, byte[] body, Map<String, String> headers) {
     out.flush(); // so that an error follows the lines of the earlier pages
     long began = System.nanoTime();
-    HttpReply reply = calls.attempt(method, target, body);
+    HttpReply reply = calls.attempt(method, target, body, headers);
     while (reply == null) {
       if (!wasServed
           || Thread.currentThread().isInterrupted()
           || System.nanoTime() - began > OUTAGE_MAX.toNanos()) {
         calls.failIfUnserved();
       }
-      reply = calls.attempt(method, target, body);
+      reply = calls.attempt(method, target, body, headers);
     }
     wasServed = true;
     return reply;
   }
 
-  /** Returns a response that has this array. */
   private JsonNode call(String method, String target, byte[] body, String array) {
-    JsonNode json = send(method, target, body).orFail().json();
+    return jsonOf(send(method, target, body), array);
+  }
+
+  /** Returns a successful response that has this array. */
+  static JsonNode jsonOf(HttpReply reply, String array) {
+    JsonNode json = reply.orFail().json();
     if (!json.path(array).isArray()) {
       throw new CliException(CliException.REFUSED, "the server's response cannot be read");
     }

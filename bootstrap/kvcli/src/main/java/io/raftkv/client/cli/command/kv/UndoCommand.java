@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -53,6 +54,8 @@ public final class UndoCommand implements Runnable {
 
   @Option(names = "--values", description = "show values even if the output is no terminal")
   private boolean values;
+
+  @Mixin private final PlanOptions planOptions = new PlanOptions();
 
   @Option(names = "--yes", description = "do not ask")
   private boolean yes;
@@ -120,7 +123,6 @@ public final class UndoCommand implements Runnable {
     ChangeSearch search = new ChangeSearch(cli, server, prefix);
     ChangeIds ids = named == null ? idOf(at == null ? search.newest() : search.at(at)) : named;
 
-    search.checkLimits(ids, named != null);
     run.begin(
         new PlanFile.Goal(
             ids.toString(),
@@ -129,7 +131,9 @@ public final class UndoCommand implements Runnable {
             Instant.now(),
             "",
             ChangeSearch.messageOfUndo(ids.toString(), message)),
-        pages -> server.diffOfChange(prefix, ids.toString(), pages),
+        planOptions
+            .request(server.encoding().parse(prefix).toByteArray())
+            .put("change", ids.toString()),
         UndoCommand::choices);
   }
 

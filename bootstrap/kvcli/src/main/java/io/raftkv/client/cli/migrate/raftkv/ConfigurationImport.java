@@ -6,69 +6,108 @@ import io.raftkv.client.cli.io.TerminalText;
 import io.raftkv.client.cli.migrate.KeyState;
 import io.raftkv.formats.ConfigurationFile;
 import io.raftkv.formats.Format;
-import io.raftkv.terminal.TaskProgress;
+import io.raftkv.formats.SpringFolder;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** The import of a configuration file or a directory, whose keys are all in memory. */
-public final class ConfigurationImport implements ImportCheck.Keys {
+public final class ConfigurationImport {
   /** The largest file, and the most bytes in all files of a directory. */
   private static final int BYTES_MAX = 64 << 20;
 
   private static final long MEMORY_BYTES_MAX = 256L << 20;
 
   private final List<KeyState> keys;
+  private final Map<ByteString, Character> lists;
   private final List<String> losses;
+  private final boolean isOfDirectory;
 
-  private ConfigurationImport(List<KeyState> keys, List<String> losses) {
+  private ConfigurationImport(
+      List<KeyState> keys,
+      Map<ByteString, Character> lists,
+      List<String> losses,
+      boolean isOfDirectory) {
     this.keys = keys;
+    this.lists = lists;
+    this.isOfDirectory = isOfDirectory;
     this.losses = losses;
   }
 
   /** Reads a file, and puts the prefix before its keys. */
   public static ConfigurationImport ofFile(
       Path file, FileChannel input, Format format, String prefix) throws IOException {
-    byte[] bytes = Channels.newInputStream(input).readNBytes(BYTES_MAX + 1);
-    refuseTooLarge(file, bytes.length);
-    ByteString before = ByteString.copyFromUtf8(prefix);
+    refuseTooLarge(file, input.size() - input.position());
+    byte[] bytes = Channels.newInputStream(input).readNBytes(BYTES_MAX);
+    ConfigurationFile.Read read = read(file, format, bytes);
+    ConfigurationImport all = of(read, prefix);
+    if (format == Format.YAML
+        && seemsOfSpring(file, read)
+        && ConfigurationFile.read(Format.SPRING, bytes, MEMORY_BYTES_MAX)
+            instanceof ConfigurationFile.Read resolved) {
+      Set<KeyState> typed = new HashSet<>(all.keys);
+      of(resolved, prefix).keys.stream()
+          .filter(key -> !typed.contains(key))
+          .findFirst()
+          .ifPresent(
+              key ->
+                  all.losses.add(
+                      "Spring reads "
+                          + key.name()
+                          + " otherwise than it is typed; --format spring imports what Spring reads"));
+    }
+    return all;
+  }
+
+  /** Reads the files of a folder that Spring Boot would read, with those of the profiles. */
+  public static ConfigurationImport ofSpringFolder(Path folder, String prefix) throws IOException {
+    List<String> names;
+    try (Stream<Path> files = Files.list(folder)) {
+      names =
+          SpringFolder.filesAmong(files.map(file -> String.valueOf(file.getFileName())).toList());
+    }
+    if (names.isEmpty()) {
+      throw refusal(folder + " has no file such as application.yml or application-prod.properties");
+    }
+    SpringFolder all = new SpringFolder();
+    long bytes = 0;
+    for (String name : names) {
+      Path file = folder.resolve(name);
+      bytes += Files.size(file);
+      refuseTooLarge(folder, bytes);
+      all.add(name, read(file, SpringFolder.formatOf(name), Files.readAllBytes(file)));
+    }
+    return of(all.finish(), prefix);
+  }
+
+  private static ConfigurationFile.Read read(Path file, Format format, byte[] bytes) {
     return switch (ConfigurationFile.read(format, bytes, MEMORY_BYTES_MAX)) {
+      case ConfigurationFile.Read read -> read;
       case ConfigurationFile.Refused(int line, String reason) ->
           throw refusal("line %s of %s: %s".formatted(line, file, TerminalText.printable(reason)));
-      case ConfigurationFile.Read read -> {
-        List<KeyState> keys = keysOf(read, before);
-        List<String> losses = new ArrayList<>(read.losses());
-        if (format == Format.YAML
-            && seemsOfSpring(file, read)
-            && ConfigurationFile.read(Format.SPRING, bytes, MEMORY_BYTES_MAX)
-                instanceof ConfigurationFile.Read resolved) {
-          Set<KeyState> typed = new HashSet<>(keys);
-          keysOf(resolved, before).stream()
-              .filter(key -> !typed.contains(key))
-              .findFirst()
-              .ifPresent(
-                  key ->
-                      losses.add(
-                          "Spring reads "
-                              + key.name()
-                              + " otherwise than it is typed; --format spring imports what Spring reads"));
-        }
-        yield new ConfigurationImport(keys, losses);
-      }
     };
   }
 
-  private static List<KeyState> keysOf(ConfigurationFile.Read read, ByteString prefix) {
-    return read.entries().stream()
-        .map(each -> key(prefix.concat(ByteString.copyFrom(each.key())), each.value()))
-        .toList();
+  private static ConfigurationImport of(ConfigurationFile.Read read, String prefix) {
+    ByteString before = ByteString.copyFromUtf8(prefix);
+    List<KeyState> keys =
+        read.entries().stream()
+            .map(each -> key(before.concat(ByteString.copyFrom(each.key())), each.value()))
+            .toList();
+    Map<ByteString, Character> lists = new HashMap<>();
+    read.lists()
+        .forEach((name, separator) -> lists.put(ByteString.copyFromUtf8(prefix + name), separator));
+    return new ConfigurationImport(keys, lists, new ArrayList<>(read.losses()), false);
   }
 
   private static boolean seemsOfSpring(Path file, ConfigurationFile.Read read) {
@@ -94,7 +133,7 @@ public final class ConfigurationImport implements ImportCheck.Keys {
                 + "'");
       }
     }
-    return new ConfigurationImport(keys, List.of());
+    return new ConfigurationImport(keys, Map.of(), List.of(), false);
   }
 
   /** Reads each file below a directory as the value of a key that is the prefix and its path. */
@@ -102,7 +141,10 @@ public final class ConfigurationImport implements ImportCheck.Keys {
     DirectoryReader reader = new DirectoryReader(directory, prefix);
     List<KeyState> keys = reader.read();
     return new ConfigurationImport(
-        keys, reader.hasHidden() ? List.of("names that begin with a dot are left out") : List.of());
+        keys,
+        Map.of(),
+        reader.hasHidden() ? List.of("names that begin with a dot are left out") : List.of(),
+        true);
   }
 
   static KeyState key(ByteString key, byte[] value) {
@@ -124,29 +166,18 @@ public final class ConfigurationImport implements ImportCheck.Keys {
     return keys;
   }
 
+  /** Returns the keys and the lists, as the server's planner takes them. */
+  public List<ImportEntry> entries() {
+    return ImportEntry.sorted(keys, lists);
+  }
+
+  /** Returns whether each file was a key, so that the source cannot have hidden names. */
+  public boolean isOfDirectory() {
+    return isOfDirectory;
+  }
+
   /** Returns sentences on what the source has besides the keys. */
   public List<String> losses() {
     return losses;
-  }
-
-  @Override
-  public void forEach(Consumer<KeyState> each) {
-    keys.forEach(each);
-  }
-
-  /** Writes keys without conditions. */
-  public static void write(List<KeyState> keys, RaftKvStore to, TaskProgress progress) {
-    progress.setTotal(keys.size());
-    for (int from = 0; from < keys.size(); from += to.keysAtOnce()) {
-      progress.setDone(from);
-      try {
-        var _ = to.write(keys.subList(from, Math.min(keys.size(), from + to.keysAtOnce())));
-      } catch (CliException error) {
-        throw new CliException(
-            error instanceof RaftKvStore.Busy ? CliException.REFUSED : error.exitCode(),
-            "%s; at least %s of %s keys were written; repeat the import"
-                .formatted(error.text(), from, keys.size()));
-      }
-    }
   }
 }

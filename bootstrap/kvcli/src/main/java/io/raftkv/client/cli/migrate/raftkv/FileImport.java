@@ -3,7 +3,6 @@ package io.raftkv.client.cli.migrate.raftkv;
 import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.io.FileErrors;
 import io.raftkv.client.cli.io.SeekableInput;
-import io.raftkv.client.cli.migrate.CopyWriter;
 import io.raftkv.client.cli.migrate.KeyState;
 import io.raftkv.terminal.TaskProgress;
 import java.io.BufferedReader;
@@ -21,7 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The import of a file from {@code kvcli export}. Not thread-safe. */
-public final class FileImport implements ImportCheck.Keys {
+public final class FileImport {
   private static final String NOTHING_WRITTEN = "; nothing was written";
   private static final String BYTE_ORDER_MARK = "\ufeff";
 
@@ -30,11 +29,10 @@ public final class FileImport implements ImportCheck.Keys {
   private final long start;
   private final long skip;
   private final long lines;
-  private final List<KeyState> queued = new ArrayList<>();
   private long keys;
-  private long line;
-  private long queuedBytes;
   private long written;
+  private long line;
+  private long openExports; // those whose first line has come, but not their last
 
   /** The last line whose key the server has acknowledged. */
   private long done;
@@ -53,6 +51,12 @@ public final class FileImport implements ImportCheck.Keys {
     this.done = skip;
     forEach(_ -> keys++);
     this.lines = line;
+    if (openExports != 0) {
+      throw new CliException(
+          CliException.USAGE,
+          "%s lacks the %s of its export, so it was cut; export it again. If you have removed lines on purpose, remove the field mark, too%s"
+              .formatted(file, openExports > 0 ? "end" : "beginning", NOTHING_WRITTEN));
+    }
     if (skip > lines) {
       throw new CliException(
           CliException.USAGE, file + " has " + lines + " lines, fewer than --skip " + skip);
@@ -64,45 +68,53 @@ public final class FileImport implements ImportCheck.Keys {
     return keys;
   }
 
-  @Override
-  public void forEach(Consumer<KeyState> each) {
+  void forEach(Consumer<KeyState> each) {
     read(each, () -> NOTHING_WRITTEN);
   }
 
-  /** Writes the keys, and returns how many the server has acknowledged. */
-  public long write(RaftKvStore to, TaskProgress progress) {
-    progress.setTotal(keys);
+  /** Passes on the keys, as many at a time as fit into a request. */
+  public void forEachBatch(Consumer<List<KeyState>> each) {
+    forEachBatch(each, () -> NOTHING_WRITTEN);
+  }
+
+  private void forEachBatch(Consumer<List<KeyState>> each, Supplier<String> consequence) {
+    List<KeyState> batch = new ArrayList<>();
+    long[] bytes = {0};
     read(
         key -> {
-          if (CopyWriter.isFull(to, queued.size(), queuedBytes, key)) {
-            send(to);
-            done = line - 1;
-            progress.setDone(written);
+          if (ImportEntry.isFull(batch.size(), bytes[0], key)) {
+            each.accept(batch);
+            batch.clear();
+            bytes[0] = 0;
           }
-          queued.add(key);
-          queuedBytes += key.bytes();
+          batch.add(key);
+          bytes[0] += key.bytes();
         },
-        this::howToContinue);
+        consequence);
     if (line != lines) {
       throw new CliException(
           CliException.REFUSED,
           "%s changed during the import, from %s to %s lines; %s keys were written; import it again once it is complete"
               .formatted(file, lines, line, written));
     }
-    send(to);
-    return written;
+    each.accept(batch);
   }
 
-  private void send(RaftKvStore to) {
-    try {
-      var _ = to.write(queued); // these keys have no leases
-    } catch (CliException error) {
-      int code = error instanceof RaftKvStore.Busy ? CliException.REFUSED : error.exitCode();
-      throw new CliException(code, error.text() + howToContinue());
-    }
-    written += queued.size();
-    queued.clear();
-    queuedBytes = 0;
+  /** Passes the keys to a writer, and says how to continue if that fails. */
+  public void write(Consumer<List<KeyState>> writer, TaskProgress progress) {
+    progress.setTotal(keys);
+    forEachBatch(
+        batch -> {
+          try {
+            writer.accept(batch);
+          } catch (CliException error) {
+            throw new CliException(error.exitCode(), error.text() + howToContinue());
+          }
+          written += batch.size();
+          done = line - 1; // the key of this line has not fitted
+          progress.setDone(written);
+        },
+        this::howToContinue);
   }
 
   /** Returns how to continue. Keys with an unknown outcome are written again, without harm. */
@@ -127,7 +139,10 @@ public final class FileImport implements ImportCheck.Keys {
       for (String text = reader.readLine(); text != null; text = reader.readLine()) {
         line++;
         String json = text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
-        KeyState key = json.isBlank() ? null : KeyRecord.parse(json);
+        KeyState key =
+            json.isBlank()
+                ? null
+                : KeyRecord.parse(json, isFirst -> openExports += isFirst ? 1 : -1);
         if (key != null && line > skip) {
           each.accept(key);
         }

@@ -60,15 +60,6 @@ public record ImportLimits(
       return ByteString.copyFrom(Base64.getDecoder().decode(range.path(field).asText()));
     }
 
-    /** Returns whether one range has all keys with this prefix of text, which has no byte 0xFF. */
-    boolean covers(ByteString prefix) {
-      Map.Entry<ByteString, ByteString> range =
-          ends.floorEntry(prefix.isEmpty() ? ByteString.copyFrom(new byte[1]) : prefix);
-      return range != null
-          && (range.getValue().isEmpty()
-              || (contains(prefix) && !range.getValue().startsWith(prefix)));
-    }
-
     boolean contains(ByteString key) {
       Map.Entry<ByteString, ByteString> range = ends.floorEntry(key);
       return range != null
@@ -107,11 +98,6 @@ public record ImportLimits(
     return key.key().size() <= keyBytes
         && key.valueBytes() <= requestBytes
         && key.key().isValidUtf8();
-  }
-
-  /** Returns whether the caller may write every key with the prefix. */
-  public boolean mayWriteAll(String prefix) {
-    return writable.covers(ByteString.copyFromUtf8(prefix));
   }
 
   /** Returns why the server refuses to write the key, with the remedy; null if it does not. */

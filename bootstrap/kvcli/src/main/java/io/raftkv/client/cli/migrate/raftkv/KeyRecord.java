@@ -15,12 +15,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A key and its value, as one JSON line of an exported file. The fields are {@code key} or {@code
  * key_base64}, {@code value} or {@code value_base64}, and {@code ttl} in milliseconds if the key
- * expires.
+ * expires. The field {@code mark} is {@code first} and {@code last} in those lines of a file with
+ * several, so that an import notices a cut.
  *
  * @param keyField {@code key} or {@code key_base64}
  * @param key the text of that field
@@ -33,7 +35,7 @@ public record KeyRecord(
   private static final ObjectReader READER =
       JsonText.MAPPER.reader().with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
   private static final Set<String> FIELDS =
-      Set.of("key", "key_base64", "value", "value_base64", "ttl");
+      Set.of("key", "key_base64", "value", "value_base64", "ttl", "mark");
 
   /** The longest time to live that HTTP can express, about 292 years. */
   private static final long TTL_MILLIS_MAX = Long.MAX_VALUE / 1_000_000;
@@ -59,9 +61,10 @@ public record KeyRecord(
   /**
    * Parses a line of an exported file.
    *
+   * @param marks learns of a mark, and whether it is that of a first line
    * @throws BadLine if the line holds no valid record
    */
-  static KeyState parse(String line) throws BadLine {
+  static KeyState parse(String line, Consumer<Boolean> marks) throws BadLine {
     JsonNode fields;
     try {
       fields = READER.readTree(line);
@@ -85,6 +88,13 @@ public record KeyRecord(
       throw new BadLine("the key is empty");
     }
     ByteString value = bytes(fields, presentField(fields, "value"));
+    if (fields.has("mark")) {
+      String mark = fields.get("mark").asText();
+      if (!mark.equals("first") && !mark.equals("last")) {
+        throw new BadLine("mark must be first or last");
+      }
+      marks.accept(mark.equals("first"));
+    }
     JsonNode ttl = fields.get("ttl");
     if (ttl != null && (!ttl.isIntegralNumber() || ttl.asLong() <= 0)) {
       throw new BadLine("ttl must be a positive number of milliseconds");
