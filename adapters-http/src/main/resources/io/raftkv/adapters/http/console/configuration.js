@@ -1,11 +1,10 @@
 // Configuration files such as YAML and .env. The server reads them, with the code of kvcli import.
 
 import { ask, Refused, sentence } from './api.js';
-import { asLatin1, fromBase64, toBase64 } from './bytes.js';
-import { nameBytes, nameOf } from './names.js';
+import { asLatin1, fromBase64 } from './bytes.js';
 import { BadLine } from './records.js';
 
-/** @typedef {{entries: {line: number, key_base64: string, value_base64: string}[], losses: string[]}} Parsed */
+/** @typedef {{entries: {line: number, key_base64: string, value_base64: string}[], lists: {key_base64: string, list: string}[], losses: string[]}} Parsed */
 
 const HEAD_BYTES = 4096;
 const FIELD = '"((key|value)(_base64)?|ttl)"';
@@ -46,17 +45,15 @@ async function parseAtServer(file, signal) {
 }
 
 /**
- * Returns {records, losses}, with the keys below the prefix. Throws BadLine for a bad file.
+ * Returns {records, losses}, as records.js does, with names that lack their folder. Throws BadLine for a bad file.
  * @param {File} file
- * @param {string} prefix
  * @param {AbortSignal} signal
  */
-export async function parseConfiguration(file, prefix, signal) {
+export async function parseConfiguration(file, signal) {
   const read = await parseAtServer(file, signal);
-  const records = read.entries.map(({ line, key_base64: key, value_base64: value }) => {
-    const name = Uint8Array.from([...nameBytes(prefix), ...fromBase64(key)]);
-    const fields = { key_base64: toBase64(name), value_base64: value };
-    return { line, key: nameOf(name), id: asLatin1(name), fields, valueBytes: fromBase64(value).length };
-  });
-  return { records, losses: read.losses.map(sentence) };
+  const records = new Map();
+  for (const { key_base64: key, ...fields } of [...read.lists, ...read.entries.map((entry) => ({ ...entry, line: undefined }))]) {
+    records.set(key, { id: asLatin1(fromBase64(key)), fields: { ...records.get(key)?.fields, ...fields } });
+  }
+  return { records: [...records.values()], losses: read.losses.map(sentence) };
 }

@@ -7,6 +7,7 @@ import { difference } from './diff.js';
 import { confirm, field } from './dialogs.js';
 import { button, el, refill } from './dom.js';
 import { lifeOf } from './format.js';
+import { idempotencyKey, isInDoubt } from './retry.js';
 import { leftUntil, read, write } from './store.js';
 import { keep } from './unsaved.js';
 
@@ -190,17 +191,35 @@ export function editor({ entry, name, before = null, saved, dropped }) {
   const life = new Life(entry);
   const go = el('button', { class: 'button main' }, 'Save');
   let base = entry;
+  /** The last write if its response was lost, and whether the form has changed since. */
+  let unsure = null;
 
-  const form = el('form', { class: 'card padded', submit, keydown, input: () => keep(form) },
+  const form = el('form', { class: 'card padded', submit, keydown, input, change: input },
     before, content.node, life.node, conflict, fault,
     el('div', { class: 'actions' }, button('Cancel', drop), go));
 
-  async function submit(event) {
+  function input() {
+    keep(form);
+    unsure &&= { ...unsure, isEdited: true };
+  }
+
+  function submit(event) {
     event.preventDefault();
+    save();
+  }
+
+  /** Writes the value. Only the conflict's own button passes the other client's version to replace. */
+  async function save(theirs = null) {
     if (go.disabled) {
       return; // the keyboard can submit the form again before the response arrives
     }
+    if (!form.reportValidity()) {
+      return;
+    }
     go.disabled = true;
+    if (theirs?.key === name()) {
+      base = theirs.entry;
+    }
     refill(fault);
     refill(conflict);
     try {
@@ -216,9 +235,7 @@ export function editor({ entry, name, before = null, saved, dropped }) {
         return;
       }
       try {
-        const lifetime = life.get();
-        const change = await beginChange();
-        const revision = await write(name(), bytes, base?.revision ?? 0, lifetime, change);
+        const { revision, change } = await writeAfterLost(bytes);
         keep(null);
         tellWritten(`${base ? 'Saved' : 'Created'}, as revision ${revision}.`, change);
         saved();
@@ -232,6 +249,28 @@ export function editor({ entry, name, before = null, saved, dropped }) {
       refill(fault, refused.message);
     } finally {
       go.disabled = false;
+      base = entry === null ? null : base; // the next attempt may have another name
+    }
+  }
+
+  /** Repeats a write whose response was lost, so that it does not count as another client's. */
+  async function writeAfterLost(bytes) {
+    const lost = unsure?.key === name() ? await send(unsure) : null;
+    if (lost !== null && !lost.isEdited) {
+      return lost;
+    }
+    base = lost ?? base;
+    return send({ key: name(), bytes, revision: base?.revision ?? 0, lifetime: life.get(), change: await beginChange(), id: idempotencyKey() });
+  }
+
+  async function send(request) {
+    const { key, bytes, revision, lifetime, change, id } = request;
+    unsure = null;
+    try {
+      return { ...request, revision: await write(key, bytes, revision, lifetime, change, id) };
+    } catch (refused) {
+      unsure = isInDoubt(refused) || refused.status === 503 ? request : null;
+      throw refused;
     }
   }
 
@@ -245,27 +284,29 @@ export function editor({ entry, name, before = null, saved, dropped }) {
    * keep.
    */
   async function showBoth(mine) {
-    base = await read(name());
-    const livesOn = base !== null && life.follow(base);
-    const over = base === null ? 'Make it again, with mine' : 'Write mine over it';
+    const key = name();
+    const theirs = await read(key);
+    const livesOn = entry !== null && theirs !== null && life.follow(theirs);
+    const giveUp = () => confirm({ title: 'Drop your value?', text: 'It is stored nowhere.', yes: 'Drop it', danger: true, act: drop });
     refill(conflict, el('section', { class: 'conflict', 'aria-labelledby': 'conflict' },
-      el('h2', { id: 'conflict', tabindex: -1 }, whatHappened()),
-      base !== null && el('p', {}, 'What your value would change in theirs:'),
-      base !== null && difference(base.bytes, mine),
+      el('h2', { id: 'conflict', tabindex: -1 }, whatHappened(theirs)),
+      theirs !== null && el('p', {}, 'What your value would change in theirs:'),
+      theirs !== null && difference(theirs.bytes, mine),
       livesOn && el('p', {}, `Its time to live has changed, too: now it is ${livesOn}.`),
-      el('p', {}, 'Nothing is written yet. You may also go on editing, then save.'),
+      el('p', {}, 'Nothing is written yet. You may go on editing before you decide.'),
       el('div', { class: 'actions' },
-        button(base === null ? 'Leave it gone' : 'Keep theirs', drop), button(over, () => form.requestSubmit(), { look: 'danger' }))));
+        button(theirs === null ? 'Leave it gone' : 'Keep theirs', giveUp),
+        button(theirs === null ? 'Make it again, with mine' : 'Write mine over it', () => save({ key, entry: theirs }), { look: 'danger' }))));
     conflict.querySelector('h2').focus();
   }
 
-  function whatHappened() {
-    if (base === null) {
+  function whatHappened(theirs) {
+    if (theirs === null) {
       return 'This key is gone: somebody has deleted it, or its time to live has ended';
     }
     return entry === null
-      ? `There is such a key already, of revision ${base.revision}`
-      : `Somebody has changed this key meanwhile, as revision ${base.revision}`;
+      ? `There is such a key already, of revision ${theirs.revision}`
+      : `Somebody has changed this key meanwhile, as revision ${theirs.revision}`;
   }
 
   function keydown(event) {

@@ -1,54 +1,48 @@
-// Exports the keys of a folder as a file in the format of kvcli export.
+// Exports the keys of a folder as a file: in the format of kvcli export, or as YAML.
 
 import { json } from './api.js';
 import { tell } from './dialogs.js';
 import { readAll } from './events.js';
 import { bytes as size, count, many } from './format.js';
-import { durationMillis } from './moment.js';
 import { FILE_BYTES_MAX, lineOf } from './records.js';
 import { fileName, save } from './save.js';
 
 /** Saves the keys with the prefix that the user may read. Saves nothing unless it has all of them. */
 export async function exportFolder(prefix) {
   const lines = [];
-  const leased = new Map(); // by their places among the lines
-  let bytes = 0;
+  let [first, last, bytes, leftOut] = [null, null, 0, 0];
   const revision = await readAll(prefix, (entry) => {
-    const line = lineOf(entry);
-    bytes += line.length;
+    if (entry.lease !== undefined) {
+      leftOut += 1;
+      return;
+    }
+    [first, last] = [first ?? entry, entry];
+    lines.push(lineOf(entry));
+    bytes += lines.at(-1).length;
     if (bytes > FILE_BYTES_MAX) {
       throw new Error(`These keys take more than ${size(FILE_BYTES_MAX)}. Use kvcli export for them.`);
     }
-    if (entry.lease !== undefined) {
-      leased.set(lines.length, entry);
-    }
-    lines.push(line);
   });
-  const leaseMillis = new Map();
-  for (const [at, entry] of leased) {
-    if (!leaseMillis.has(entry.lease)) {
-      leaseMillis.set(entry.lease, await millisOf(entry.lease));
-    }
-    lines[at] = lineOf(entry, leaseMillis.get(entry.lease));
+  if (lines.length > 1) {
+    lines[0] = lineOf(first, 'first');
+    lines[lines.length - 1] = lineOf(last, 'last');
   }
-  if (lines.length === 0) {
-    tell('There is nothing to export: this folder has no keys that you may see.');
-    return;
-  }
-  save(`${fileName(prefix.replace(/\/$/, '') || 'all-keys')}.jsonl`, new Blob(lines));
   const moment = revision === null ? ', each shard as of one revision' : ` as of revision ${count(revision)}`;
-  const leases = leased.size === 0 ? '' : ` The file has no leases, so ${many(leased.size, 'key')} will expire after an import.`;
-  tell(`Exported ${many(lines.length, 'key')}${moment}.${leases}`);
+  finish(prefix, 'jsonl', lines, { keys: lines.length, leftOut, moment });
 }
 
-/** Returns a lease's time to live; a minute if it has just ended, or is hidden from the user. */
-async function millisOf(lease) {
-  try {
-    return durationMillis((await json('GET', `leases/${lease}`, { query: { keys: 0 } })).ttl);
-  } catch (fault) {
-    if (![403, 404].includes(fault.status)) {
-      throw fault;
-    }
-    return 60_000;
+/** Saves the keys without their prefix, so that any folder can import them. The server writes the file. */
+export async function exportYaml(prefix) {
+  const { text, count: keys, left_out: leftOut } = await json('GET', 'export', { query: { prefix, format: 'yaml' } });
+  finish(prefix, 'yaml', [text], { keys, leftOut, moment: '' });
+}
+
+function finish(prefix, ending, parts, { keys, leftOut, moment }) {
+  const leases = leftOut === 0 ? '' : ` The export leaves out ${many(leftOut, 'key')} with a lease.`;
+  if (keys === 0) {
+    tell(`There is nothing to export: this folder has no keys that you may see.${leases}`);
+    return;
   }
+  save(`${fileName(prefix.replace(/\/$/, '') || 'all-keys')}.${ending}`, new Blob(parts));
+  tell(`Exported ${many(keys, 'key')}${moment}.${leases}`);
 }

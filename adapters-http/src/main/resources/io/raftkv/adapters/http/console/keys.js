@@ -5,7 +5,7 @@ import { asText } from './bytes.js';
 import { beginChange, tellWritten } from './change.js';
 import { attempt, busy, confirm, tell } from './dialogs.js';
 import { button, el, icon, keyText, linkTo, refill } from './dom.js';
-import { exportFolder } from './export.js';
+import { exportFolder, exportYaml } from './export.js';
 import { bytes as size, many } from './format.js';
 import { Folders, Search } from './listing.js';
 import { may } from './session.js';
@@ -39,6 +39,7 @@ export function keysPage(main, parameters, signal) {
     autocomplete: 'off', spellcheck: 'false',
   });
   const exporting = button('Export', () => busy(exporting, () => exportFolder(prefix)));
+  const asYaml = button('Export as YAML', () => busy(asYaml, () => exportYaml(prefix)));
   let timer = 0;
   signal.addEventListener('abort', () => clearTimeout(timer));
 
@@ -59,7 +60,7 @@ export function keysPage(main, parameters, signal) {
   refill(main,
     prefix !== '' && trail(parent(prefix)),
     el('div', { class: 'head' }, el('h1', {}, prefix === '' ? 'Keys' : keyText(lastStep(prefix))),
-      exporting,
+      exporting, asYaml,
       el('a', { class: 'button', href: linkTo('usage', { prefix }) }, 'Sizes…'),
       el('a', { class: 'button', href: linkTo('undo', { prefix }) }, 'Changes…'),
       may('write') && el('a', { class: 'button', href: linkTo('import', { prefix }) }, 'Import…'),
@@ -98,20 +99,10 @@ async function askDelete(folder, signal) {
     text: keyText(folder),
     yes: 'Delete',
     danger: true,
-    stoppable: true,
-    act: async (_, { signal: closed, report }) => {
+    act: async () => {
       const change = await beginChange();
-      let deleted = 0;
-      let isWhole = false;
-      try {
-        report(0, keys);
-        isWhole = await removeFolder(folder, change, closed, (step) => report(deleted += step, keys));
-      } finally {
-        if (isWhole || deleted > 0) {
-          tellWritten(`Deleted ${many(deleted, 'key')}${isWhole ? '' : ', and stopped'}.`, change);
-        }
-      }
-      if (isWhole && !signal.aborted) { // the user may have gone elsewhere during a long deletion
+      tellWritten(`Deleted ${many(await removeFolder(folder, change), 'key')}.`, change);
+      if (!signal.aborted) { // the user may have gone elsewhere during a long deletion
         location.hash = linkTo('keys', { prefix: parent(folder) });
       }
     },

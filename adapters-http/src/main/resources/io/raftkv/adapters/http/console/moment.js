@@ -3,6 +3,7 @@
 const UNIT_MILLIS = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000, w: 604_800_000 };
 const DAY_MILLIS = UNIT_MILLIS.d;
 const TERM = /(\d+(?:\.\d*)?|\.\d+)(ms|[smhdw])/g;
+const UNIT_WORD = / ?(sec(ond)?|min(ute)?|hour|day|week)s?(?![a-z])/gi;
 const TIME = /^(?:(\d{4}-\d\d-\d\d)[ T])?(\d?\d)(:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|UTC|GMT|[+-]\d\d(?::?\d\d)?)?$/i;
 
 /** Returns the query parameter of a diff for the user's text. A time of day means the day of now. */
@@ -10,9 +11,10 @@ export function pastOf(text, now) {
   if (/^(etcd:)?\d+$/.test(text)) {
     return { revision: text };
   }
-  const ago = text !== '' && text.replace(TERM, '') === '';
+  const duration = text.replace(UNIT_WORD, (word) => word.trim()[0].toLowerCase()).replaceAll(' ', '');
+  const ago = duration !== '' && duration.replace(TERM, '') === '';
   const time = TIME.exec(text.replace(/^\d{4}-\d\d-\d\d$/, '$& 0:00'));
-  const millis = ago ? now - durationMillis(text) : time && millisOf(time, now);
+  const millis = ago ? now - durationMillis(duration) : time && millisOf(time, now);
   if (!(millis > 0)) {
     throw new Error('This is no duration, time or revision.');
   }

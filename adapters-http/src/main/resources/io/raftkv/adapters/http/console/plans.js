@@ -1,8 +1,9 @@
 // The plans of unfinished reverts, in the browser's database. They may have the last copy of old
-// values. Each record is one page of changes, with the key [owner, prefix, when, began, number].
+// values. Each record is one step, with the key [owner, prefix, when, began, number].
 // The label of the plan's change lies under the number -1.
 
 import { json } from './api.js';
+import { idempotencyKey } from './retry.js';
 import { current } from './session.js';
 
 const LABEL = -1;
@@ -39,8 +40,13 @@ function plansOf(keys) {
 /** Returns the label of the plan's change, which an older plan lacks, and the number of keys that are left. */
 export async function describePlan(plan) {
   const records = await transact('readonly', (store) => store.getAll(pagesOf(plan)));
-  const pages = records.filter(Array.isArray);
-  return { change: records.find((record) => !Array.isArray(record)), keys: pages.reduce((sum, page) => sum + page.length, 0) };
+  const keys = records.reduce((sum, record) => sum + (stepOf(record).changes?.length ?? 0), 0);
+  return { change: records.find((record) => !stepOf(record).changes), keys };
+}
+
+/** Version 1.3 has saved only the keys of each step. */
+function stepOf(record) {
+  return Array.isArray(record) ? { changes: record, atomic: false, key: idempotencyKey() } : record;
 }
 
 /** Passes each page to send until the signal aborts, and deletes the page if send resolves to true. */
@@ -48,11 +54,11 @@ export async function sendPages(plan, signal, send) {
   const pending = async () => (await transact('readonly', (store) => store.getAllKeys(pagesOf(plan))))
     .filter((key) => key.at(-1) !== LABEL);
   for (const key of await pending()) {
-    const changes = await transact('readonly', (store) => store.get(key)); // another tab may have sent it
+    const step = await transact('readonly', (store) => store.get(key)); // another tab may have sent it
     if (signal.aborted) {
       return;
     }
-    if (changes && await send(changes)) {
+    if (step && await send(stepOf(step))) {
       await transact('readwrite', (store) => store.delete(key));
     }
   }

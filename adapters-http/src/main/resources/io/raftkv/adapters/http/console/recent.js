@@ -148,7 +148,7 @@ async function showKeys(cell, change, prefix, actions, signal) {
       cursor = page.next_cursor;
     } while (cursor && keys.length < DIFFS_MAX);
     const total = cursor ? change.written + change.deleted + change.expired : keys.length;
-    refill(cell, changedKeys(keys.slice(0, DIFFS_MAX), total, false),
+    refill(cell, changedKeys(keys.slice(0, DIFFS_MAX), total, null),
       el('div', { class: 'actions' }, el('span', { class: 'quiet' }, `Change ${change.id}`),
         button('Compare with before', () => actions.compare(change.before), { look: 'small' })));
   } catch (fault) {

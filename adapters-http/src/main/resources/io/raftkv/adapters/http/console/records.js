@@ -1,7 +1,7 @@
 // The format of kvcli export: one JSON object a line, with key or key_base64, value or
-// value_base64, and ttl in milliseconds if the key expires.
+// value_base64, and ttl in milliseconds if the key expires. The first and the last line have a mark.
 
-import { asLatin1, fromBase64, fromText } from './bytes.js';
+import { asLatin1, fromBase64, fromText, toBase64 } from './bytes.js';
 import { bytes as size, count } from './format.js';
 import { durationMillis } from './moment.js';
 import { nameOf } from './names.js';
@@ -10,21 +10,21 @@ import { nameOf } from './names.js';
 export const FILE_BYTES_MAX = 128 * 1024 * 1024;
 const KEYS_MAX = 200_000;
 
-const FIELDS = ['key', 'key_base64', 'value', 'value_base64', 'ttl'];
+const FIELDS = ['key', 'key_base64', 'value', 'value_base64', 'ttl', 'mark'];
 
 /** The longest time to live that the server takes, about 292 years. */
 const TTL_MILLIS_MAX = 9_223_372_036_854;
 const LINE_FEED = 10;
 const LINE_DECODER = new TextDecoder('utf-8', { fatal: true }); // drops a byte order mark
 
-/** Returns the line for a key from a watch, in UTF-8. A key with a lease lives no longer than that would. */
-export function lineOf({ key, key_base64: keyBase64, value, value_base64: valueBase64, ttl }, leaseMillis = Infinity) {
-  const millis = Math.min(ttl ? Math.max(1, durationMillis(ttl)) : Infinity, leaseMillis);
+/** Returns the line for a key from a watch, in UTF-8. */
+export function lineOf({ key, key_base64: keyBase64, value, value_base64: valueBase64, ttl }, mark) {
   return fromText(`${JSON.stringify({
     ...(keyBase64 === undefined ? { key } : { key_base64: keyBase64 }),
     value,
     value_base64: valueBase64,
-    ttl: millis === Infinity ? undefined : millis,
+    ttl: ttl ? Math.max(1, durationMillis(ttl)) : undefined,
+    mark,
   })}\n`);
 }
 
@@ -38,8 +38,8 @@ export class BadLine extends Error {
 }
 
 /**
- * Parses a whole file into {line, key, id, fields, valueBytes} for each key. The key is text for
- * people, and the id has its exact bytes. Throws BadLine for the first line that is no record.
+ * Parses a whole file into {line, key, id, fields} for each key. The key is text for people, the id
+ * has its exact bytes, and the fields are the rest of an entry for the planner. Throws BadLine for the first line that is no record.
  */
 export async function parse(file) {
   if (file.size > FILE_BYTES_MAX) {
@@ -62,7 +62,13 @@ export async function parse(file) {
       throw new Error(`The file has more than ${count(KEYS_MAX)} keys. Use kvcli import for it.`);
     }
   }
-  return [...records.values()];
+  const all = [...records.values()];
+  const [firsts, lasts] = ['first', 'last'].map((wanted) => all.filter(({ mark }) => mark === wanted).length);
+  if (firsts !== lasts) {
+    throw new Error(`The file lacks the ${firsts > lasts ? 'end' : 'beginning'} of its export, so it was cut. Export it again. `
+      + 'If you have removed lines on purpose, remove the field mark, too.');
+  }
+  return all;
 }
 
 /** Returns the record in a line, or null if the line is blank. */
@@ -84,7 +90,7 @@ function parseLine(bytes, line) {
   if (name.length === 0) {
     throw new BadLine({ line }, 'The key is empty.');
   }
-  const record = { line, key: nameOf(name), id: asLatin1(name), fields };
+  const record = { line, key: nameOf(name), id: asLatin1(name), mark: fields.mark };
   const unknown = Object.keys(fields).find((field) => !FIELDS.includes(field));
   if (unknown !== undefined) {
     throw new BadLine(record, `The field ${JSON.stringify(unknown.slice(0, 40))} is unknown. The fields are ${FIELDS.join(', ')}.`);
@@ -92,7 +98,7 @@ function parseLine(bytes, line) {
   if ('ttl' in fields && !(Number.isInteger(fields.ttl) && fields.ttl > 0 && fields.ttl <= TTL_MILLIS_MAX)) {
     throw new BadLine(record, 'The field ttl must be a positive whole number of milliseconds, of at most 292 years.');
   }
-  return { ...record, valueBytes: checkedBytes(fields, 'value', record).length };
+  return { ...record, fields: { value_base64: toBase64(checkedBytes(fields, 'value', record)), ttl: fields.ttl } };
 }
 
 /** Returns the bytes of the key or the value, and refuses what the server would refuse. */
@@ -117,6 +123,6 @@ function checkedBytes(fields, name, place) {
 }
 
 /** Returns the bytes of a record's 'key' or 'value'. */
-export function bytesOf(fields, name) {
+function bytesOf(fields, name) {
   return name in fields ? fromText(fields[name]) : fromBase64(fields[`${name}_base64`]);
 }

@@ -3,8 +3,6 @@
 import { ask, json } from './api.js';
 import { fromBase64 } from './bytes.js';
 
-const STEP_KEYS = 500;
-
 /**
  * Reads a key as {bytes, version, revision, created, deadline, lease}, or null if it does not exist.
  * The deadline is a time of this machine's clock, or null if the key has none. The lease is an id,
@@ -49,12 +47,13 @@ function revisionOf(response) {
  *
  * @param ttl a duration such as 30s, or null if the key has no deadline
  * @param lease the lease to which the key belongs from now on, or null
+ * @param id an idempotency key, or undefined
  */
-export async function write(key, bytes, revision, { ttl, lease }, change) {
+export async function write(key, bytes, revision, { ttl, lease }, change, id) {
   return revisionOf(await ask('PUT', 'keys/{key}', {
     key,
     query: { ...(ttl !== null && { ttl }), ...(lease !== null && { lease }) },
-    headers: revision === 0 ? { 'If-None-Match': '*' } : { 'If-Match': `"${revision}"` },
+    headers: { ...(revision === 0 ? { 'If-None-Match': '*' } : { 'If-Match': `"${revision}"` }), ...(id && { 'Idempotency-Key': id }) },
     body: bytes,
     change,
   }));
@@ -71,32 +70,9 @@ export async function countFolder(prefix, signal) {
   return total;
 }
 
-/**
- * Deletes the keys of a folder until the signal aborts, and passes the number of each step to
- * counted. The last request is for the whole prefix, and so also takes what fits no batch.
- * Resolves to whether all are deleted.
- */
-export async function removeFolder(prefix, change, signal, counted) {
-  while (!signal.aborted) {
-    const page = await json('GET', 'keys', { query: { prefix, limit: STEP_KEYS } });
-    const body = { operations: page.keys.map((key) => ({ op: 'delete', key })) };
-    if (signal.aborted) {
-      break;
-    }
-    if (!page.has_more || !await json('POST', 'batch', { body, change }).catch(nullIfRefused)) {
-      counted((await json('DELETE', 'keys', { query: { prefix }, patient: true, change })).deleted);
-      return true;
-    }
-    counted(page.keys.length);
-  }
-  return false;
-}
-
-function nullIfRefused(fault) {
-  if (![400, 403, 413].includes(fault.status)) {
-    throw fault;
-  }
-  return null;
+/** Deletes the keys of a folder, those of each shard at once. Resolves to their number. */
+export async function removeFolder(prefix, change) {
+  return (await json('DELETE', 'keys', { query: { prefix }, patient: true, change })).deleted;
 }
 
 /** Sets the time to live of a key; 0s removes it. */

@@ -2,21 +2,17 @@
 
 import { json } from './api.js';
 import { beginChange, undoLink } from './change.js';
-import { changedKeys } from './changed-keys.js';
+import { changedKeys, UNDONE } from './changed-keys.js';
 import { confirm, field, valuesOf } from './dialogs.js';
 import { button, el, keyText, refill } from './dom.js';
 import { count, many } from './format.js';
 import { trail } from './keys.js';
 import { pastOf, pastText, zonedTime } from './moment.js';
 import { fromField, toField } from './names.js';
+import { readPlan, verdictOf, writeStep } from './plan.js';
 import { deletePlan, describePlan, planOwner, savedPlans, savePlan, sendPages } from './plans.js';
 import { recentSection } from './recent.js';
 import { may } from './session.js';
-
-const ROWS_MAX = 200;
-
-/** The number of keys of a plan whose values are shown. */
-const DIFFS_MAX = 20;
 
 /** The longest plan, as JSON. It has the old values, because the history may lose them meanwhile. */
 const PLAN_CHARS_MAX = 64 << 20;
@@ -26,14 +22,18 @@ const REMOVABLE = ['forbidden', 'too_large'];
 
 /** Fills the page and returns its title. */
 export function undoPage(main, parameters, signal) {
-  const prefix = parameters.get('prefix') ?? '';
+  const prefix = folderOf(parameters.get('prefix') ?? '');
   const result = el('section', { 'aria-label': 'Result', 'aria-live': 'polite', tabindex: -1 });
   const unfinished = el('div', {});
   const recent = recentSection(compareWith, undo, signal);
   const folderField = field({ name: 'prefix', label: 'Folder', value: toField(prefix), placeholder: 'All keys',
     input: withdraw, change: () => showRecent() });
   const folderInput = folderField.querySelector('input');
-  const showRecent = () => recent.show(fromField(folderInput.value));
+  const chosenFolder = () => {
+    folderInput.value = folderOf(folderInput.value);
+    return fromField(folderInput.value);
+  };
+  const showRecent = () => recent.show(chosenFolder());
   const view = { result, unfinished, showRecent };
   const go = el('button', { class: 'button main' }, 'Compare');
   const form = el('form', { class: 'card padded', hidden: true, submit, input: withdraw },
@@ -72,15 +72,15 @@ export function undoPage(main, parameters, signal) {
   function undo(folder, change) {
     showForm(false);
     result.focus();
-    preview((wanted) => planUndo(folder, change, wanted));
+    preview((options, wanted) => planUndo(folder, change, options, wanted));
   }
 
   function submit(event) {
     event.preventDefault();
     const given = valuesOf(form);
-    preview(async (wanted) => {
+    preview(async (options, wanted) => {
       const past = pastOf(given.since.trim(), Date.parse((await json('GET', 'time')).time));
-      const query = { prefix: fromField(folderInput.value), keep_created: given.keep, ...past };
+      const query = { prefix: chosenFolder(), keep_created: given.keep === 'true', ...past, ...options };
       const when = pastText(query);
       return { ...await compare(query, wanted), when, heading: `Revert to ${when}`, question: `Revert to ${when}?`,
         message: `revert to ${query.since ?? query.revision}`,
@@ -88,16 +88,16 @@ export function undoPage(main, parameters, signal) {
     });
   }
 
-  async function preview(makePlan) {
+  async function preview(makePlan, options = {}) {
     comparing.abort();
     comparing = new AbortController();
     const wanted = AbortSignal.any([signal, comparing.signal]);
     go.disabled = true;
     refill(result, el('p', {}, 'Comparing…'));
     try {
-      const plan = await makePlan(wanted);
+      const plan = await makePlan(options, wanted);
       wanted.throwIfAborted();
-      showPlan(view, plan);
+      showPlan(view, plan, (more) => preview(makePlan, { ...options, ...more }));
     } catch (fault) {
       if (wanted.aborted) {
         return;
@@ -119,85 +119,65 @@ export function undoPage(main, parameters, signal) {
   return 'Changes';
 }
 
+/** Returns a folder's name with its slash, as kvcli does. Otherwise r would also take rx/out. */
+function folderOf(text) {
+  return /[\p{L}\p{N}]$/u.test(text) ? `${text}/` : text;
+}
+
 /** Makes the plan that undoes a row of the list, of which only the id is needed. */
-async function planUndo(prefix, { id }, signal) {
-  const rowOf = async (folder) => (await json('GET', 'changes', { query: { prefix: folder, by: 'change', change: id }, signal })).changes[0];
-  const row = await rowOf(prefix);
+async function planUndo(prefix, { id }, options, signal) {
+  const [row] = (await json('GET', 'changes', { query: { prefix, by: 'change', change: id }, signal })).changes;
   if (row === undefined) {
     throw new Error('The history has no such change. It may have written nothing, or it is too old.');
   }
-  const keysOf = ({ written, deleted }) => written + deleted;
-  const outside = prefix === '' ? 0 : keysOf(await rowOf('') ?? row) - keysOf(row);
-  const plan = await compare({ prefix, change: id }, signal);
+  const within = await compare({ prefix, change: id, ...options }, signal);
+  const isHalf = within.last.refusal?.code === 'half_of_rename';
+  const plan = isHalf ? await compare({ prefix: '', change: id, ...options }, signal) : within;
+  const { incomplete, keys_outside: outside, may_be_step: mayBeStep } = plan.first;
   const warnings = [
-    plan.isIncomplete && 'The history may have dropped the first writes of this change. They cannot be undone.',
+    isHalf && 'The change has also deleted keys outside of this folder, as a rename does. So this undo takes all its keys.',
+    incomplete && 'The history may have dropped the first writes of this change. They cannot be undone.',
     outside > 0 && `The change has also written ${many(outside, 'key')} outside of this folder, which this undo leaves.`,
-    row.change === undefined && (keysOf(row) > 1 || id.includes(':'))
-      && 'This write has no change id. If it was one step of a larger command, the other steps have rows of their own.',
+    mayBeStep && 'This write has no change id. If it was one step of a larger command, the other steps have rows of their own.',
   ];
   return { ...plan, warnings, when: `before the change of ${zonedTime(row.time)}`, message: `undo ${id}`,
     heading: `Undo the change of ${zonedTime(row.time)}`, question: 'Undo this change?', verb: 'Undo…', others: 'Later changes are kept.' };
 }
 
-/** Reads a whole diff. Its pages are null if the user cannot revert it here. */
-async function compare(query, signal) {
-  const plan = { prefix: query.prefix, pages: may('write') ? [] : null, removed: [], conflicts: [], rest: [], warnings: [],
-    deleted: 0, changed: 0, created: 0 };
-  plan.owner = plan.pages && await planOwner();
-  let chars = 0;
-  let cursor = '';
-  do {
-    const wantsDiffs = plan.rest.length < DIFFS_MAX || plan.removed.length < DIFFS_MAX;
-    const values = plan.pages !== null || wantsDiffs;
-    const page = await json('GET', 'diff', { query: { ...query, cursor, values, new_values: wantsDiffs }, signal });
-    page.changes.forEach((change) => note(plan, change));
-    const changes = page.changes.map((change) => ({ ...change, new: undefined }));
-    chars += JSON.stringify(changes).length;
-    plan.pages = chars > PLAN_CHARS_MAX ? null : plan.pages;
-    plan.pages?.push(changes);
-    plan.isIncomplete ||= page.incomplete;
-    cursor = page.next_cursor;
-  } while (cursor);
-  return plan;
+/** Reads a whole plan. It has no owner if the user cannot write it. */
+async function compare(target, signal) {
+  const owner = may('write') && await planOwner();
+  return { ...await readPlan({ ...target, compare_only: !owner }, PLAN_CHARS_MAX, signal), prefix: target.prefix, owner, warnings: [] };
 }
 
-/** Counts a change, and keeps it for the list that it belongs to. */
-function note(plan, change) {
-  const { key, kind, obstacle } = change;
-  const rows = obstacle ? plan.conflicts : (kind === 'created' ? plan.removed : plan.rest);
-  plan[kind] += 1;
-  if (rows.length < ROWS_MAX) {
-    rows.push(rows.length < DIFFS_MAX && !obstacle && 'new' in change ? change : { key, kind, obstacle });
-  }
-}
-
-function showPlan(view, plan) {
+function showPlan(view, plan, again) {
   let saved = null;
-  const total = plan.deleted + plan.changed + plan.created;
-  const summary = `${count(plan.deleted)} to restore, ${count(plan.changed)} to reset, ${count(plan.created)} to remove`;
+  const { create, change, delete: removed, skip, left_out: leftOut } = plan.last.totals;
+  const writes = create + change + removed;
+  const summary = `${count(create)} to restore, ${count(change)} to reset, ${count(removed)} to remove, ${count(skip)} to skip`;
   const ask = () => confirm({
     title: plan.question,
     text: [plan.prefix === '' ? 'All keys' : keyText(plan.prefix), `: ${summary}. ${plan.others}`,
-      plan.removed.length > 0 && ' The created keys will be deleted.',
+      removed > 0 && ' The created keys will be deleted.',
       ' Keys that have changed since the comparison are left alone.'],
     yes: 'Write the old values',
     danger: true,
     stoppable: true,
     act: async (_, work) => {
-      const pages = plan.pages.filter((page) => page.length > 0);
-      saved ??= await savePlan(plan.owner, plan.prefix, plan.when, pages, await beginChange(plan.message));
-      await revert(view, saved, work);
+      saved ??= await savePlan(plan.owner, plan.prefix, plan.when, plan.steps, await beginChange(plan.message));
+      await revert(view, saved, work, plan.keys.filter(({ action }) => action === 'skip'));
     },
   });
+  const rank = ({ action }) => ['skip', 'delete'].indexOf(action);
   refill(view.result, el('div', { class: 'preview' },
     el('div', { class: 'head' }, el('h2', {}, `Preview: ${plan.heading}`),
       button('Close', () => refill(view.result)),
-      total > 0 && plan.pages !== null && button(plan.verb, ask, { look: 'danger' })),
-    el('p', {}, `${summary}. `, total > 0 ? 'Nothing is written yet.' : 'The keys have their old values already.'),
+      writes > 0 && plan.owner && plan.steps !== null && !plan.last.refusal && button(plan.verb, ask, { look: 'danger' })),
+    el('p', {}, `${summary}. `, writes + skip > 0 || plan.last.refusal ? 'Nothing is written yet.' : 'The keys have their old values already.'),
     plan.warnings.map((warning) => warning && el('p', { class: 'note' }, warning)),
-    plan.pages === null && may('write')
-      && el('p', { class: 'note' }, 'The old values are too large for the console. Use kvcli revert or kvcli undo.'),
-    changedKeys([...plan.removed, ...plan.conflicts, ...plan.rest], total, true)));
+    verdictOf(plan, again),
+    plan.steps === null && el('p', { class: 'note' }, 'The old values are too large for the console. Use kvcli revert or kvcli undo.'),
+    changedKeys(plan.keys.toSorted((one, other) => rank(other) - rank(one)), writes + skip + leftOut, UNDONE)));
 }
 
 async function showUnfinished(view) {
@@ -215,7 +195,7 @@ function unfinishedNote(view, plan) {
     yes: 'Write the old values',
     danger: true,
     stoppable: true,
-    act: (_, work) => revert(view, plan, work),
+    act: (_, work) => revert(view, plan, work, []),
   });
   const abandon = () => confirm({
     title: 'Give up the revert?',
@@ -233,26 +213,35 @@ function unfinishedNote(view, plan) {
     el('div', { class: 'actions' }, button('Continue…', resume), button('Give up…', abandon)));
 }
 
-/** Sends the pages that a saved plan still has, until the signal aborts. */
-async function revert(view, plan, { signal, report }) {
-  const skipped = [];
+/** Sends the steps that a saved plan still has, until the signal aborts. The preview has skipped some keys already. */
+async function revert(view, plan, { signal, report }, previewed) {
+  const skipped = [...previewed];
   let reverted = 0;
   if (await planOwner() !== plan.owner) {
     throw new Error('The store or the user has changed since the comparison. Compare again.');
   }
   const { change, keys } = await describePlan(plan);
+  const sent = () => reverted + skipped.length - previewed.length;
   report(0, keys);
-  await sendPages(plan, signal, async (changes) => {
-    const done = await json('POST', 'revert', { body: { changes }, patient: true, change });
+  await sendPages(plan, signal, async (step) => {
+    const done = await writeStep(step, change, signal);
+    if (step.atomic && done.skipped.length > 0) {
+      const isUntouched = reverted === 0 && step.changes[0].step === 1;
+      if (isUntouched) {
+        await deletePlan(plan);
+      }
+      const [{ key, reason }] = done.skipped;
+      throw new Error(`The key ${key} cannot be written: ${reason}. ${isUntouched ? 'Nothing was written, so' : 'Give up this undo, and then'} undo the change anew.`);
+    }
     reverted += done.reverted;
     skipped.push(...done.skipped);
-    report(reverted + skipped.length, keys);
+    report(sent(), keys);
     return !done.skipped.some(({ obstacle }) => REMOVABLE.includes(obstacle));
   }).finally(() => showUnfinished(view));
   view.showRecent();
-  const stopped = reverted + skipped.length < keys && signal.aborted ? ', and stopped' : '';
+  const stopped = sent() < keys && signal.aborted ? ', and stopped' : '';
   refill(view.result,
     el('div', { class: 'head' }, el('h2', {}, `Reverted ${many(reverted, 'key')}, skipped ${count(skipped.length)}${stopped}`),
       reverted > 0 && undoLink(change)),
-    changedKeys(skipped.slice(0, ROWS_MAX), skipped.length, true));
+    changedKeys(skipped, skipped.length, UNDONE));
 }

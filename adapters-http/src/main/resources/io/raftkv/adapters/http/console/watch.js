@@ -8,7 +8,6 @@ import { bytes as size, count, many, remaining, time } from './format.js';
 import { fromField, toField } from './names.js';
 
 const SHOWN_MAX = 500;
-const HELD_MAX = 5_000;
 const PREVIEW = 160;
 
 /** The operations and their names on the page. */
@@ -25,6 +24,8 @@ class Tail {
   #signal;
   #again = new AbortController();
   #held = null;
+  #heldCount = 0;
+  #dropped = el('p', { class: 'end', hidden: true }, `Earlier changes are not shown. This page keeps the last ${SHOWN_MAX}.`);
   #rows = el('tbody', {});
   #empty = el('p', { class: 'empty' }, 'Nothing has changed since you came. What does is shown here at once.');
   #state = el('span', { class: 'badge', role: 'status' });
@@ -40,7 +41,7 @@ class Tail {
       autocomplete: 'off', spellcheck: 'false',
     });
     this.#boxes = Object.entries(OPERATIONS).map(([name, words]) =>
-      el('label', { class: 'box' }, el('input', { type: 'checkbox', value: name, checked: true, change: () => this.#follow() }), words));
+      el('label', { class: 'box' }, el('input', { type: 'checkbox', value: name, checked: true }), words));
   }
 
   begin(main) {
@@ -55,7 +56,7 @@ class Tail {
           el('thead', {}, el('tr', {}, ['Time', 'What', 'Key', 'Value', 'Revision'].map((words) =>
             el('th', { scope: 'col', class: words === 'Revision' && 'number' }, words)))),
           this.#rows),
-        this.#empty));
+        this.#empty, this.#dropped));
     this.#follow();
   }
 
@@ -71,14 +72,9 @@ class Tail {
     this.#again.abort();
     this.#again = new AbortController();
     const signal = AbortSignal.any([this.#signal, this.#again.signal]);
-    const operations = this.#boxes.map((box) => box.firstElementChild).filter((box) => box.checked).map((box) => box.value);
-    if (operations.length === 0) {
-      this.#say('nothing chosen', 'warned');
-      return;
-    }
     this.#say('connecting', 'warned');
     try {
-      await follow({ prefix: this.#prefix, operations: operations.join() }, signal, (event) => this.#hear(event));
+      await follow({ prefix: this.#prefix }, signal, (event) => this.#hear(event));
     } catch (fault) {
       if (!isLeft(fault)) {
         this.#say('ended', 'bad');
@@ -99,9 +95,14 @@ class Tail {
       this.#add(this.#note(`Some changes were missed: the server no longer keeps those before revision ${count(gap)}.`));
     } else if (change === undefined) {
       this.#say(live ? 'live' : 'cut off, trying again', live ? 'good' : 'bad');
-    } else {
+    } else if (this.#isChosen(change.operation)) {
       this.#add(this.#row(change));
     }
+  }
+
+  /** The page filters by itself. A new watch with another filter would miss the changes of an outage. */
+  #isChosen(operation) {
+    return this.#boxes.some(({ firstElementChild: box }) => box.checked && box.value === operation);
   }
 
   #note(words) {
@@ -121,20 +122,22 @@ class Tail {
   #add(row) {
     if (this.#held !== null) {
       this.#held.push(row);
-      this.#held.splice(0, this.#held.length - HELD_MAX);
-      refill(this.#pause, `Go on (${many(this.#held.length, 'change')})`);
+      this.#held.splice(0, this.#held.length - SHOWN_MAX - 1); // one more, so that the page says what it drops
+      refill(this.#pause, `Go on (${many(++this.#heldCount, 'change')})`);
       return;
     }
     this.#empty.hidden = true;
     this.#rows.prepend(row);
     while (this.#rows.childElementCount > SHOWN_MAX) {
       this.#rows.lastElementChild.remove();
+      this.#dropped.hidden = false;
     }
   }
 
   #turn() {
     const held = this.#held;
     this.#held = held === null ? [] : null;
+    this.#heldCount = 0;
     this.#pause.setAttribute('aria-pressed', held === null);
     refill(this.#pause, held === null ? 'Go on' : 'Pause');
     held?.forEach((row) => this.#add(row));
@@ -143,6 +146,8 @@ class Tail {
   #clear() {
     refill(this.#rows);
     this.#empty.hidden = false;
+    this.#dropped.hidden = true;
+    this.#heldCount = 0;
     if (this.#held !== null) {
       this.#held = [];
       refill(this.#pause, 'Go on');

@@ -5,11 +5,11 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.io.JsonText;
-import io.raftkv.client.cli.io.PlainJson;
 import io.raftkv.client.cli.io.TerminalText;
 import io.raftkv.client.cli.migrate.KeyState;
 import io.raftkv.client.cli.migrate.raftkv.ImportEntry;
 import io.raftkv.client.cli.transport.HttpReply;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -48,7 +48,7 @@ final class PlanPages {
   /** Reads the whole plan of a target that the server knows, and returns its last page. */
   JsonNode readAll() {
     do {
-      next(server.send("POST", "/plan", PlainJson.of(request)));
+      next(server.send("POST", "/plan", bytesOf(request)));
     } while (page.has("next_cursor"));
     return page;
   }
@@ -63,7 +63,7 @@ final class PlanPages {
     do {
       ArrayNode sent = request.put("more_entries", goOn).putArray("entries");
       rest.forEach(entry -> entry.writeTo(sent.addObject()));
-      HttpReply reply = server.send("POST", "/plan", PlainJson.of(request));
+      HttpReply reply = server.send("POST", "/plan", bytesOf(request));
       if (reply.status() == 413 && rest.size() == 1) {
         KeyState key = rest.getFirst().key();
         throw new CliException(
@@ -115,9 +115,13 @@ final class PlanPages {
       open.forEach(
           change ->
               changes.add(((ObjectNode) change).without(List.of("new", "size", "action", "step"))));
-      steps.accept(new Step(PlainJson.of(body), keys));
+      steps.accept(new Step(bytesOf(body), keys));
     }
     open.clear();
+  }
+
+  private static byte[] bytesOf(JsonNode json) {
+    return json.toString().getBytes(StandardCharsets.UTF_8);
   }
 
   boolean hasSkippedLease() {
