@@ -3,6 +3,8 @@ package io.raftkv.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -84,6 +86,11 @@ final class SharedPutsTest {
     opened.add(client);
     core = coreOf(client);
     client.put("connected", "");
+    // A channel may report its state only after it has served the first call.
+    ManagedChannel channel = core.endpoints().all().getFirst().channel();
+    CompletableFuture<Void> ready = new CompletableFuture<>();
+    channel.notifyWhenStateChanged(ConnectivityState.CONNECTING, () -> ready.complete(null));
+    ready.join();
     return client;
   }
 

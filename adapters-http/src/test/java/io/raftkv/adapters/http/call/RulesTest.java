@@ -52,6 +52,8 @@ final class RulesTest extends LockedTestCase {
       READ   GET /usage
       READ   GET /history/{key}
       READ   GET /diff
+      READ   POST /plan
+      READ   GET /export
       READ   GET /revert
       WRITE  POST /revert
       READ   GET /time

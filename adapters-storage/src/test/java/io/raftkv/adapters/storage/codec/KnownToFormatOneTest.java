@@ -30,6 +30,7 @@ final class KnownToFormatOneTest {
           "AlreadyCompacted",
           "AuthEnabled",
           "Compacted",
+          "KeyOfLock",
           "Lease",
           "LeaseExists",
           "LeaseGranted",

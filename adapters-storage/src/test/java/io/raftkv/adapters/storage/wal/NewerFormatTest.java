@@ -33,8 +33,8 @@ final class NewerFormatTest {
   @Test
   void newerEntryIsRefused() throws IOException {
     SegmentBytes segment = CraftedFolder.entries(1, 1);
-    folder.segment(1, segment.record(2, 1, new byte[] {14, 0}).bytes());
-    folder.assertNewer("entry 2 in " + CraftedFolder.path(1), 14, 13);
+    folder.segment(1, segment.record(2, 1, new byte[] {15, 0}).bytes());
+    folder.assertNewer("entry 2 in " + CraftedFolder.path(1), 15, 14);
   }
 
   @Test

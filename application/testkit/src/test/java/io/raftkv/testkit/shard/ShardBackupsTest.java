@@ -179,12 +179,12 @@ final class ShardBackupsTest extends ShardsTestCase {
     assertEquals(Map.of("m/1", "old", "m/2", "old"), backup.keys());
   }
 
-  /** Gives the key m/1 a new lease of as many hours as its id, and then ends the lease before. */
+  /** Gives the key m/k a new lease of as many hours as its id, and then ends the lease before. */
   private void rebind(long lease) {
     KeyValueStore store = new ShardedStores(groups).forCaller(ANYBODY);
     store.leases().grant(Duration.ofHours(lease), lease).join();
     store
-        .put(new Command.Put(Key.of("m/1"), Value.of("v"), 0, Precondition.NONE, lease), null)
+        .put(new Command.Put(Key.of("m/k"), Value.of("v"), 0, Precondition.NONE, lease), null)
         .join();
     if (lease > 1) {
       assertInstanceOf(LeaseReply.Done.class, store.leases().revoke(lease - 1).join());
@@ -210,7 +210,7 @@ final class ShardBackupsTest extends ShardsTestCase {
                   return CompletableFuture.completedFuture(pinned);
                 })) {
       Backup backup = backup(node, () -> {});
-      assertEquals(Map.of("m/1", "v"), backup.keys());
+      assertEquals(Map.of("m/k", "v"), backup.keys());
       assertEquals(
           List.of(Duration.ofHours(2), Duration.ofHours(3)),
           backup.leases().stream().map(one -> Duration.ofMillis(one.timeToLiveMillis())).toList());

@@ -58,10 +58,10 @@ final class RangeDeletionTest {
   }
 
   @Test
-  void manyKeysLeaveInStepsAndRetriesGetTheCountOfAll() {
+  void manyKeysLeaveInOneRevisionAndRetriesGetTheirCount() {
     fill(2_500, 3);
     RequestId id = new RequestId("c", 1);
-    RangeDeletionReply expected = new RangeDeletionReply.Done(6, 2_500, List.of(), true);
+    RangeDeletionReply expected = new RangeDeletionReply.Done(2, 2_500, List.of(), true);
     assertEquals(expected, delete(new RangeDeletion(List.of(FOLDER), 0, 0), id));
     fill(1, 3);
     assertEquals(expected, delete(new RangeDeletion(List.of(FOLDER), 0, 0), id));

@@ -19,7 +19,9 @@ import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.api.kv.LeaseReply;
 import io.raftkv.application.api.kv.OrderedTransaction;
 import io.raftkv.application.api.kv.OrderedTxnReply;
-import io.raftkv.application.undo.Revert;
+import io.raftkv.application.plan.PlanWriter;
+import io.raftkv.application.plan.Reads;
+import io.raftkv.application.plan.WriteLimits;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.Role;
@@ -223,7 +225,10 @@ class ScenarioTest {
                 as(
                     SimulatedUser.ADMIN,
                     server,
-                    store -> new Revert(store, server.process().pool()).run(List.of(old), _ -> 0));
+                    store ->
+                        new PlanWriter(
+                                new Reads(store, server.process().pool()), WriteLimits.NONE, null)
+                            .writeEach(List.of(new PlanWriter.Write(old.key(), old, 0)), _ -> 0));
             checkMinuteLeft(server, key);
           }
         });

@@ -84,9 +84,13 @@ final class LeaseToolsTest {
   }
 
   @Test
-  void anExportedKeyGetsTheTimeToLiveOfItsLease() {
+  void aKeyWithALeaseIsExportedOnRequestAndGetsItsTimeToLive() {
+    String file = snapshot();
+    assertEquals(List.of("{\"key\":\"b\",\"value\":\"y\"}"), lines("export", "--from", file));
     assertEquals(
-        List.of("{\"key\":\"a\",\"value\":\"x\",\"ttl\":5000}", "{\"key\":\"b\",\"value\":\"y\"}"),
-        lines("export", "--from", snapshot()));
+        List.of(
+            "{\"key\":\"a\",\"value\":\"x\",\"ttl\":5000,\"mark\":\"first\"}",
+            "{\"key\":\"b\",\"value\":\"y\",\"mark\":\"last\"}"),
+        lines("export", "--with-leases", "--from", file));
   }
 }

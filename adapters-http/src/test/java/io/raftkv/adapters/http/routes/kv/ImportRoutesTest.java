@@ -54,7 +54,7 @@ final class ImportRoutesTest extends HttpTestCase {
   @Test
   void listsTheKeysOfAConfigurationFile() throws IOException {
     assertEquals(
-        "{\"entries\":[{\"line\":2,\"key_base64\":\"YS9i\",\"value_base64\":\"MDEw\"}],\"losses\":[]}",
+        "{\"entries\":[{\"line\":2,\"key_base64\":\"YS9i\",\"value_base64\":\"MDEw\"}],\"lists\":[],\"losses\":[]}",
         json(post("/import/parse?name=app.yml", "a:\n  b: 010\n")).toString());
     assertEquals(404, get("/keys/a%2Fb").status());
     assertEquals(

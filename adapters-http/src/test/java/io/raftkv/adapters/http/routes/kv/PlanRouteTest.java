@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.adapters.http.HttpTestCase;
 import io.raftkv.adapters.http.RawHttp;
+import io.raftkv.application.api.admin.Cluster;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -288,6 +289,9 @@ final class PlanRouteTest extends HttpTestCase {
 
   @Test
   void aPlanSaysYesOnlyIfEachStepFits() throws IOException {
+    server.cluster.members =
+        List.of(
+            new Cluster.Member("n1", "", true, "leader", null, "1", 1, 1, 1, null, null, Map.of()));
     write(plan(entries(3_000, "x".repeat(100))));
     server.live.store().limit(server.live.machine().bytes() + 60_000);
     write(plan("'prefix':'b/','copy_of':'a/','rename':true"));

@@ -13,7 +13,6 @@ import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.key.Key;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -117,27 +116,15 @@ final class PrefixDeletionRouteTest extends LockedTestCase {
 
   /** Keys are deleted five hundred at a time. */
   @Test
-  void unfinishedDeletionSaysHowManyKeysAreGone() throws IOException {
+  void manyKeysGoAtOneRevisionOrNotAtAll() throws IOException {
     for (int i = 0; i < 501; i++) {
       putAll("k%03d".formatted(i));
     }
-    CompletableFuture<Void> gate = new CompletableFuture<>();
-    server.log.held = gate;
-    try (RawHttp other = server.connect()) {
-      other.send("DELETE /keys?prefix=k HTTP/1.1\r\nHost: t\r\n" + AS_ADMIN + "\r\n\r\n");
-      while (json(get("/keys?consistency=stale", AS_ADMIN)).path("count").asInt() > 1) {
-        Thread.onSpinWait();
-      }
-      server.log.appendReply = new AppendReply.Refused(Refusal.NO_LEADER);
-      server.log.held = null;
-      gate.complete(null);
-      RawHttp.Response response = other.read(false);
-      assertError(503, "outcome_unknown", response);
-      assertTrue(response.text().contains("after 500 keys"), response.text());
-    }
+    server.log.appendReply = new AppendReply.Refused(Refusal.NO_LEADER);
+    assertEquals(503, delete("/keys?prefix=k", AS_ADMIN).status());
     server.log.appendReply = null;
-    assertEquals("[\"k500\"]", keys());
-    assertEquals(200, delete("/keys?prefix=k", AS_ADMIN).status());
+    assertEquals(
+        "{\"deleted\":501,\"revision\":502}", delete("/keys?prefix=k", AS_ADMIN).text().strip());
     assertEquals("[]", keys());
   }
 }

@@ -127,10 +127,10 @@ public final class CannedServer implements AutoCloseable {
     return List.copyOf(credentials);
   }
 
-  /** Returns the requests that are no GET. */
+  /** Returns the requests that write keys. */
   public List<String> writes() {
     return requests().stream()
-        .filter(request -> !request.matches("(?s)(GET |POST /changes).*"))
+        .filter(request -> !request.matches("(?s)(GET |POST /changes|POST /plan).*"))
         .toList();
   }
 

@@ -157,6 +157,7 @@ final class DumpPrinterTest {
             retried,
             new Command.Authenticated(user, retried),
             new Command.Labeled(new ChangeLabel(new ChangeId(TIME, 7), "why"), null, PUT),
+            new Command.SparingLocks(PUT),
             new Command.Compact(5),
             new Command.BumpRevision(6),
             new Command.SetStoreId(-2),

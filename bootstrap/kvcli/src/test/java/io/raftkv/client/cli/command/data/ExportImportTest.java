@@ -8,6 +8,7 @@ import io.raftkv.client.cli.Ended;
 import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.transport.CannedServer;
 import io.raftkv.client.cli.transport.CannedServer.Reply;
+import io.raftkv.client.cli.transport.EmptyStore;
 import io.raftkv.client.cli.transport.EventServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,11 +27,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class ExportImportTest {
   private static final String LINES =
       """
-      {"key":"a","value":"hällo"}
+      {"key":"a","value":"hällo","mark":"first"}
       {"key":"b/1","value_base64":"/w==","ttl":9500}
       {"key":"c","value":""}
-      {"key_base64":"/w==","value":"x"}
+      {"key_base64":"/w==","value":"x","mark":"last"}
       """;
+
+  private static final Reply FULL = new Reply(507, "{\"error\":\"full\",\"code\":\"store_full\"}");
 
   @TempDir private Path folder;
 
@@ -96,7 +99,7 @@ final class ExportImportTest {
   @Test
   void importsAnExportedFile() throws IOException {
     Path file = Files.writeString(folder.resolve("keys.jsonl"), LINES);
-    try (CannedServer server = CannedServer.http("127.0.0.1", "{}")) {
+    try (CannedServer server = EmptyStore.serve()) {
       assertEquals(
           new Ended(0, "'" + file + "' is sound: 4 keys would be imported\n", ""),
           cli(server, "import", "--dry-run", file.toString()));
@@ -104,19 +107,56 @@ final class ExportImportTest {
       assertEquals(
           new Ended(0, "Imported 4 keys from '" + file + "'\n", ""),
           cli(server, "import", file.toString()));
-      assertEquals(
-          List.of(
-              "POST /batch {\"operations\":[{\"op\":\"put\",\"key\":\"a\",\"value\":\"hällo\"},"
-                  + "{\"op\":\"put\",\"key\":\"b/1\",\"value_base64\":\"/w==\",\"ttl\":\"9500ms\"},"
-                  + "{\"op\":\"put\",\"key\":\"c\",\"value\":\"\"},"
-                  + "{\"op\":\"put\",\"key_base64\":\"/w==\",\"value\":\"x\"}]}"),
-          server.writes());
+      assertEquals(List.of("a=hällo b/1=\ufffd/9500ms c= \ufffd=x"), EmptyStore.steps(server));
       assertEquals(
           "{\"file\":\"" + file + "\",\"count\":1,\"dry_run\":false,\"status\":\"success\"}\n",
           cli(server, "--json", "import", "--skip", "3", file.toString()).out());
-      assertEquals(
-          "POST /batch {\"operations\":[{\"op\":\"put\",\"key_base64\":\"/w==\",\"value\":\"x\"}]}",
-          server.requests().getLast());
+      assertEquals("\ufffd=x", EmptyStore.steps(server).getLast());
+    }
+  }
+
+  @Test
+  void anExportThatWasCutIsRefusedAndOneWithoutMarksIsNot() throws IOException {
+    List<String> lines = LINES.lines().toList();
+    Path file = folder.resolve("keys.jsonl");
+    try (CannedServer server = EmptyStore.serve()) {
+      for (int i = 1; i < lines.size(); i++) {
+        for (List<String> part : List.of(lines.subList(0, i), lines.subList(i, lines.size()))) {
+          Files.write(file, part);
+          assertTrue(cli(server, "import", file.toString()).err().contains("so it was cut"));
+          assertTrue(
+              cli(server, "import", "--delete", "--all", file.toString())
+                  .err()
+                  .contains("so it was cut"));
+        }
+      }
+      assertEquals(List.of(), server.requests());
+      Files.writeString(file, LINES.replaceAll(",\"mark\":\"\\w+\"", ""));
+      assertEquals(0, cli(server, "import", file.toString()).code());
+    }
+  }
+
+  @Test
+  void refusesAnEndingOrAFormatThatWouldMislead() throws IOException {
+    try (CannedServer server =
+        CannedServer.responding(
+            _ ->
+                Reply.ok(
+                    initial("a", "\"value\":\"\",\"ttl\":\"9s\"", 1)
+                        + EventServer.event("progress", "1", "{\"revision\":1}")))) {
+      for (String name : List.of("a.env", "a.csv", "a.sh")) {
+        assertTrue(
+            cli(server, "export", folder.resolve(name).toString())
+                .err()
+                .contains("kvcli writes no"));
+      }
+      for (String name : List.of("a.yaml", "a.properties")) {
+        assertTrue(
+            cli(server, "export", folder.resolve(name).toString()).err().contains("time to live"));
+      }
+    }
+    try (var left = Files.list(folder)) {
+      assertEquals(List.of(), left.toList());
     }
   }
 
@@ -129,45 +169,36 @@ final class ExportImportTest {
     Path file = Files.writeString(folder.resolve("keys.jsonl"), lines);
     try (CannedServer server =
         CannedServer.responding(
-            request ->
-                request.contains("\"key\":\"1000\"")
-                    ? new Reply(503, "{\"error\":\"no leader\",\"code\":\"no_leader\"}")
-                    : Reply.ok("{}"))) {
+            request -> request.contains("\"key\":\"1000\"") ? FULL : EmptyStore.respond(request))) {
       Ended ended = cli(server, "import", file.toString());
       assertEquals(
-          "Error: no leader; stopped after line 1000 of 1200, continue with kvcli import"
+          "Error: full; stopped after line 1000 of 1200, continue with kvcli import"
               + " --skip 1000 "
               + file
               + "\n",
           ended.err());
       assertEquals(CliException.REFUSED, ended.code());
-      assertEquals(3, server.writes().size());
+      assertEquals(2, server.writes().size());
     }
   }
 
   @Test
-  void anImportWithAnUnknownFirstBatchStartsAgain() throws IOException {
+  void anImportWhoseFirstStepFailsStartsAgain() throws IOException {
     Path file = Files.writeString(folder.resolve("keys.jsonl"), LINES);
     try (CannedServer server =
         CannedServer.responding(
-            request ->
-                request.startsWith("GET")
-                    ? Reply.ok("{}")
-                    : new Reply(
-                        503, "{\"error\":\"outcome unknown\",\"code\":\"outcome_unknown\"}"))) {
+            request -> request.startsWith("POST /revert") ? FULL : EmptyStore.respond(request))) {
       assertEquals(
-          "Error: outcome unknown; stopped at the first lines, start again with kvcli import "
-              + file
-              + "\n",
+          "Error: full; stopped at the first lines, start again with kvcli import " + file + "\n",
           cli(server, "import", file.toString()).err());
     }
   }
 
   @Test
   void sendsBigValuesInSeparateBatches() throws IOException {
-    String big = "{\"key\":\"k\",\"value\":\"" + "x".repeat(200 << 10) + "\"}\n";
+    String big = "{\"key\":\"k\",\"value\":\"" + "x".repeat(600 << 10) + "\"}\n";
     Path file = Files.writeString(folder.resolve("keys.jsonl"), big.repeat(3));
-    try (CannedServer server = CannedServer.http("127.0.0.1", "{}")) {
+    try (CannedServer server = EmptyStore.serve()) {
       assertEquals(0, cli(server, "import", file.toString()).code());
       assertEquals(3, server.writes().size());
     }
@@ -195,7 +226,7 @@ final class ExportImportTest {
       })
   void writesNothingFromAnInvalidFile(String line, String expected) throws IOException {
     Path file = Files.writeString(folder.resolve("keys.jsonl"), LINES + line + "\n" + LINES);
-    try (CannedServer server = CannedServer.http("127.0.0.1", "{}")) {
+    try (CannedServer server = EmptyStore.serve()) {
       Ended ended = cli(server, "import", file.toString());
       assertEquals(CliException.USAGE, ended.code(), ended.toString());
       assertEquals(1, ended.err().lines().count(), ended.err());
@@ -208,7 +239,7 @@ final class ExportImportTest {
   @Test
   void reportsOtherFileErrors() throws IOException {
     Path file = folder.resolve("keys.jsonl");
-    try (CannedServer server = CannedServer.http("127.0.0.1", "{}")) {
+    try (CannedServer server = EmptyStore.serve()) {
       assertTrue(cli(server, "import", file.toString()).err().contains("there is no such file"));
       Files.writeString(file, LINES);
       assertTrue(
@@ -223,7 +254,7 @@ final class ExportImportTest {
   }
 
   @Test
-  void aKeyWithALeaseEndsAfterAnImportToo() throws IOException {
+  void aKeyWithALeaseIsExportedOnRequestAndEndsAfterAnImportToo() throws IOException {
     String events =
         initial("a", "\"value\":\"\",\"lease\":\"a1\"", 1)
             + initial("b", "\"value\":\"\",\"lease\":\"a1\",\"ttl\":\"2s\"", 2)
@@ -238,11 +269,14 @@ final class ExportImportTest {
                         request.startsWith("GET /leases/a1") ? "{\"ttl\":\"5m0s\"}" : events))) {
       assertEquals(
           """
-          {"key":"a","value":"","ttl":300000}
+          {"key":"a","value":"","ttl":300000,"mark":"first"}
           {"key":"b","value":"","ttl":2000}
-          {"key":"c","value":"","ttl":60000}
+          {"key":"c","value":"","ttl":60000,"mark":"last"}
           """,
-          cli(server, "export", "-").out());
+          cli(server, "export", "--with-leases", "-").out());
+      Ended plain = cli(server, "export", "-");
+      assertEquals("", plain.out());
+      assertTrue(plain.err().contains("leaves out 3 keys with a lease"), plain.err());
     }
   }
 }

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.client.cli.Ended;
 import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.transport.CannedServer;
-import io.raftkv.client.cli.transport.CannedServer.Reply;
+import io.raftkv.client.cli.transport.EmptyStore;
 import io.raftkv.client.cli.transport.Tls;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -66,17 +66,17 @@ final class PipeInputTest {
   @Test
   void importsAllKeysOfAPipe() throws Exception {
     Path pipe = pipeOf(bytes(LINE.repeat(5_001)));
-    try (CannedServer server = CannedServer.http("127.0.0.1", "{}")) {
+    try (CannedServer server = EmptyStore.serve()) {
       assertEquals(
           new Ended(0, "Imported 5001 keys from '" + pipe + "'\n", ""),
           cli(server, "", "import", pipe.toString()));
-      assertEquals(11, server.writes().size());
+      assertEquals(6, server.writes().size());
     }
   }
 
   @Test
   void checksAllOfTheStandardInputBeforeItWrites() throws IOException {
-    try (CannedServer server = CannedServer.http("127.0.0.1", "{}")) {
+    try (CannedServer server = EmptyStore.serve()) {
       Ended bad = cli(server, LINE.repeat(600) + "{", "import", "-");
       assertTrue(bad.err().startsWith("Error: line 601 of -: not valid JSON"), bad.err());
       assertEquals(List.of(), server.requests());
@@ -98,7 +98,7 @@ final class PipeInputTest {
               if (request.startsWith("POST")) {
                 write(file, new byte[0]);
               }
-              return Reply.ok("{}");
+              return EmptyStore.respond(request);
             })) {
       Ended ended = cli(server, "", "import", file.toString());
       assertEquals(CliException.REFUSED, ended.code(), ended.toString());
@@ -128,7 +128,7 @@ final class PipeInputTest {
   @Test
   void aBackupDoesNotReplaceAPipe() throws Exception {
     Path pipe = emptyPipe();
-    try (CannedServer server = CannedServer.http("127.0.0.1", "{}")) {
+    try (CannedServer server = EmptyStore.serve()) {
       Ended ended = cli(server, "", "backup", "--force", pipe.toString());
       assertTrue(ended.err().contains("is a pipe or a device"), ended.err());
     }

@@ -67,7 +67,7 @@ final class InterruptedRevertTest {
     if (request.startsWith("POST /changes")) {
       return Reply.ok("{}");
     }
-    if (request.startsWith("POST")) {
+    if (request.startsWith("POST /revert")) {
       compacted = true;
       return request.contains("\"b\"") ? forB : DONE;
     }
@@ -75,9 +75,9 @@ final class InterruptedRevertTest {
       return new Reply(410, "{\"error\":\"compacted\"}");
     }
     return Reply.ok(
-        request.contains("cursor=b")
-            ? "{\"changes\":[{\"key\":\"b\"}]}"
-            : "{\"changes\":[{\"key\":\"a\"}],\"next_cursor\":\"b\"}");
+        request.contains("\"cursor\":\"b\"")
+            ? "{\"changes\":[{\"key\":\"b\",\"old\":null,\"step\":2}]}"
+            : "{\"changes\":[{\"key\":\"a\",\"old\":null,\"step\":1}],\"next_cursor\":\"b\"}");
   }
 
   private Ended revert(String options) {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.client.cli.Ended;
 import io.raftkv.client.cli.transport.CannedServer;
 import io.raftkv.client.cli.transport.CannedServer.Reply;
+import io.raftkv.client.cli.transport.EmptyStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -21,11 +22,11 @@ final class UndoCommandTest {
   private static final String ID = "1a3185c5f3e-5c1e77d20";
   private static final String PLAN =
       """
-      {"changes":[
-        {"key":"a","kind":"changed","old":{"value_base64":"eAox"},"new":{"value_base64":"eAoy"}},
-        {"key":"b","kind":"created","old":null,"new":{"value_base64":"G1sySg=="}},
-        {"key":"c","kind":"deleted","old":{"value_base64":"/w=="},"new":null},
-        {"key":"d","kind":"changed","old":{},"new":{},"obstacle":"changed"}]}""";
+      {"may_be_step":true,"changes":[
+        {"key":"a","kind":"changed","step":1,"old":{"value_base64":"eAox"},"new":{"value_base64":"eAoy"}},
+        {"key":"b","kind":"created","step":1,"old":null,"new":{"value_base64":"G1sySg=="}},
+        {"key":"c","kind":"deleted","step":1,"old":{"value_base64":"/w=="},"new":null},
+        {"key":"d","kind":"changed","old":{},"new":{},"action":"skip","reason":"it has changed again since"}]}""";
 
   @TempDir Path home;
   private volatile String rows = row(7, 9);
@@ -49,7 +50,7 @@ final class UndoCommandTest {
           if (request.startsWith("POST /changes")) {
             return Reply.ok("{\"id\":\"" + ID + "\"}");
           }
-          return request.startsWith("POST")
+          return request.startsWith("POST /revert")
               ? written
               : Reply.ok(request.startsWith("GET /revert") ? keySpace : plan);
         });
@@ -63,25 +64,25 @@ final class UndoCommandTest {
 
   private static List<String> changesAskedFor(CannedServer server) {
     return server.requests().stream()
-        .filter(request -> request.startsWith("GET /diff"))
-        .map(request -> request.replaceAll(".*change=([^&]+).*", "$1"))
+        .filter(request -> request.startsWith("POST /plan"))
+        .map(request -> EmptyStore.bodyOf(request).path("change").asText())
         .toList();
   }
 
   @Test
-  void showsRemovalsFirstAndValuesAsADiffAndNamesConflicts() throws IOException {
+  void showsValuesAsADiffAndNamesConflicts() throws IOException {
     try (CannedServer server = server()) {
       Ended ended = run(server, "undo --yes --values");
       assertEquals(1, ended.code());
       assertLinesMatch(
           List.of(
               "Change 7 at \\S+ by ann/ci: 4 deleted",
-              "remove   b",
-              "  -[^\\e]+2J",
               "reset    a",
               "   x",
               "  -2",
               "  +1",
+              "remove   b",
+              "  -[^\\e]+2J",
               "restore  c",
               "  +(1 bytes)",
               "skip     d: it has changed again since",
@@ -96,7 +97,7 @@ final class UndoCommandTest {
   void aPipeGetsTheKeysWithoutValues() throws IOException {
     try (CannedServer server = server()) {
       String text = run(server, "undo --dry-run").out();
-      assertTrue(text.contains("remove   b\nreset    a\nrestore  c\n"), text);
+      assertTrue(text.contains("reset    a\nremove   b\nrestore  c\n"), text);
       String json = run(server, "undo --dry-run --json").out();
       assertTrue(json.contains("\"key\":\"a\"") && !json.contains("value_base64"), json);
       assertTrue(run(server, "undo --dry-run --json --values").out().contains("value_base64"));
@@ -121,12 +122,30 @@ final class UndoCommandTest {
       plan = "{\"changes\":[]}";
       assertTrue(run(server, "undo --yes").err().contains("nothing to undo"));
       plan =
-          "{\"incomplete\":true,\"steps_of\":[\"x\"],\"changes\":[{\"key\":\"b\",\"kind\":\"created\",\"old\":null}]}";
+          "{\"incomplete\":true,\"steps_of\":[\"x\"],\"changes\":[{\"key\":\"b\",\"kind\":\"created\",\"old\":null,\"step\":1}]}";
       Ended partly = run(server, "undo --yes");
       assertEquals(1, partly.code());
       assertTrue(
           partly.err().matches("(?s).*dropped the first writes.*--change x undoes all.*"),
           partly.err());
+    }
+  }
+
+  @Test
+  void aRefusedPlanIsNotWritten() throws IOException {
+    plan =
+        PLAN.replace(
+            "\"may_be_step\":true",
+            "\"refusal\":{\"code\":\"half_of_rename\",\"error\":\"undo all\"}");
+    try (CannedServer server = server()) {
+      for (String option : List.of("--yes", "--dry-run")) {
+        Ended ended = run(server, "undo new/ --change 7 " + option);
+        assertEquals(1, ended.code());
+        assertTrue(
+            ended.err().contains("undo all: kvcli undo --change 7; nothing was changed"),
+            ended.err());
+      }
+      assertEquals(List.of(), server.writes());
     }
   }
 
@@ -172,36 +191,6 @@ final class UndoCommandTest {
       assertTrue(run(server, "undo --change 7 --yes").err().contains("is a standby"));
       assertEquals(List.of(), server.writes());
       assertTrue(run(server, "undo --abandon --yes").err().contains("no unfinished undo"));
-    }
-  }
-
-  @Test
-  void aListWithAnUnknownIdIsRefused() throws IOException {
-    try (CannedServer server = server()) {
-      rows = row(7, 9).replace("\"7\"", "\"" + ID + "\"");
-      Ended ended = run(server, "undo --yes --change " + ID + ",1a3185c5f3e-000000000");
-      assertTrue(ended.err().contains("no change 1a3185c5f3e-000000000 "), ended.err());
-      assertEquals(List.of(), server.writes());
-    }
-  }
-
-  @Test
-  void halfOfARenameIsUndoneOnlyOnPurpose() throws IOException {
-    String moved = row(7, 9).replace("\"deleted\":4", "\"written\":2,\"deleted\":%s");
-    try (CannedServer server =
-        CannedServer.responding(
-            request ->
-                Reply.ok(
-                    request.startsWith("GET /changes")
-                        ? "{\"changes\":["
-                            + moved.formatted(request.contains("prefix=new") ? 0 : 2)
-                            + "]}"
-                        : request.startsWith("GET /revert") ? keySpace : plan))) {
-      Ended found = run(server, "undo new/ --yes");
-      assertEquals(1, found.code());
-      assertTrue(found.err().contains("kvcli undo --change 7 undoes all"), found.err());
-      assertEquals(List.of(), server.writes());
-      assertEquals(0, run(server, "undo new/ --change 7 --dry-run").code());
     }
   }
 }
