@@ -317,9 +317,8 @@ public final class AsyncKv {
   }
 
   /**
-   * Deletes all keys of a range. The server deletes many keys in steps, each with a revision of its
-   * own, and keys that are created meanwhile may stay. The server refuses a range without bounds;
-   * see {@link #deleteAll}.
+   * Deletes all keys of a range. Those of one shard go at one revision. The server refuses a range
+   * without bounds; see {@link #deleteAll}.
    */
   public CompletableFuture<DeletedRange> deleteRange(KeyRange range) {
     return deleteRange(DeleteRangeRequest.newBuilder().setRange(Messages.range(range)));

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.StringReader;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,12 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.events.Event;
+import org.yaml.snakeyaml.parser.ParserImpl;
+import org.yaml.snakeyaml.reader.StreamReader;
 
 final class FormatsTest {
   private static final long BYTES_MAX = 1 << 20;
@@ -61,6 +68,89 @@ final class FormatsTest {
     assertEquals(
         List.of("1 a=ö"),
         shown(ConfigurationFile.read(Format.PROPERTIES, "a=ö".getBytes(ISO_8859_1), BYTES_MAX)));
+  }
+
+  @Test
+  void namesEachListWithItsSeparator() {
+    Map<String, Character> nested = Map.of("a", '/', "a/0/b", '/', "none", '/');
+    assertEquals(nested, listsOf(Format.YAML, "a: [{b: [1]}]\nnone: []\nc: {'0': x}"));
+    assertEquals(nested, listsOf(Format.JSON, "{\"a\":[{\"b\":[1]}],\"none\":[],\"c\":{\"0\":1}}"));
+    assertEquals(Map.of("a", '['), listsOf(Format.PROPERTIES, "a[0].b[1]=1\nmap[key]=2\nc.0=3"));
+  }
+
+  private static Map<String, Character> listsOf(Format format, String text) {
+    return ((ConfigurationFile.Read) read(format, text)).lists();
+  }
+
+  @Test
+  void theFilesOfAProfileFollowEachOtherInItsFolder() {
+    Map<String, String> files =
+        Map.of(
+            "application.yml", "a: [1]\nmap: {}",
+            "application-prod.properties", "a=3",
+            "application-prod.yml", "a: 2",
+            "bootstrap.yml", "a: 4");
+    SpringFolder folder = new SpringFolder();
+    for (String name : SpringFolder.filesAmong(files.keySet())) {
+      folder.add(
+          name,
+          (ConfigurationFile.Read) read(SpringFolder.formatOf(name), files.getOrDefault(name, "")));
+    }
+    assertEquals(
+        List.of("1 @prod/a=2", "1 a/0=1", "2 map=", "1 @prod/#1/a=3"), shown(folder.finish()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void theScannerSeesTheSameAsWithSnakeYamlsOwnReader(long seed) {
+    List<String> parts =
+        List.of(
+            "a",
+            "b: ",
+            "- ",
+            "\n",
+            "\n  ",
+            " ",
+            "'",
+            "\"",
+            "|\n  ",
+            ">-\n  ",
+            "[",
+            "]",
+            ",",
+            "# ",
+            "\ud83d\ude00",
+            "\u0085",
+            "---\n",
+            "&x ",
+            "*x",
+            "\\n",
+            "long".repeat(300));
+    Random random = new Random(seed);
+    for (int i = 0; i < 2_000; i++) {
+      String text =
+          random
+              .ints(random.nextInt(12), 0, parts.size())
+              .mapToObj(parts::get)
+              .collect(Collectors.joining());
+      assertEquals(
+          events(new StreamReader(text)), events(new YamlText(YamlText.codePoints(text))), text);
+    }
+  }
+
+  private static List<String> events(StreamReader text) {
+    List<String> events = new ArrayList<>();
+    try {
+      for (ParserImpl parser = new ParserImpl(text, new LoaderOptions());
+          parser.peekEvent() != null; ) {
+        Event event = parser.getEvent();
+        events.add(
+            event + " " + event.getEndMark().getLine() + ":" + event.getEndMark().getColumn());
+      }
+    } catch (MarkedYAMLException e) {
+      events.add(e.getProblem() + " " + e.getProblemMark().getLine());
+    }
+    return events;
   }
 
   @Test

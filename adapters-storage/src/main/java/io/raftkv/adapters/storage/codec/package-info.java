@@ -15,6 +15,8 @@
  *           | 37 checkpointLeases   (since format 10)
  *           | 38 label (0 | 1 author:u128) command (after its tag: not 38)   (since format 12)
  *           | 39 fingerprint:u64 (6 once | 35 fencedOnce)   (since format 13)
+ *           | 40 (put | putLeased | batch | txn | orderedTxn, after its tag), which must spare the
+ *             keys of locks   (since format 14)
  * label    := (0 | 1 millis:u64 nonce:u64, the id of the change)  length:u16 message in UTF-8
  * put      := key value deadlineMillis:i64 precondition
  * delete   := key precondition
@@ -123,6 +125,7 @@
  *           | 31 number:u64 hasMore:u8            shard step done
  *           | 32                                  shard step refused
  *           | 40                                  not the primary
+ *           | 41                                  key of a lock
  *
  * authEntry := 1 revision:u64 | 2 user | 3 apiKey | 4 revokedToken
  *           | 5 namedRole | 6 user count:u8 role:text*

@@ -214,6 +214,40 @@ final class BlockHistoryTest {
   }
 
   @Test
+  void aWalkThroughALargeFolderHasEachChangeWhereItIsDenseAndWhereItIsSparse() {
+    int keys = 12_000;
+    for (int round = 0; round < 60; round++) {
+      int from = round % 20 < 5 ? keys : 0; // in these rounds, only one key lies in the folder
+      IntStream numbers =
+          IntStream.concat(IntStream.of(round), random.ints(2_500, from, from + keys));
+      apply(new Command.Batch(numbers.distinct().mapToObj(this::put).toList()));
+      replica.pack();
+    }
+    KeyRange folder = new KeyRange(key(0), true, key(keys), false);
+    for (int[] span : new int[][] {{0, 60}, {7, 44}, {21, 24}, {30, 31}}) {
+      List<Object> expected = new ArrayList<>();
+      for (Changes changes : model.history().backFrom(span[1]).subList(0, span[1] - span[0])) {
+        changes.changes().reversed().stream()
+            .filter(change -> folder.contains(change.key()))
+            .forEach(change -> expected.add(List.of(changes.revision(), change.key())));
+      }
+      List<Object> found = new ArrayList<>();
+      state
+          .past()
+          .reader()
+          .visitBack(
+              List.of(folder),
+              span[0],
+              span[1],
+              piece ->
+                  found.add(
+                      List.of(
+                          piece.changes().revision(), piece.changes().changes().getFirst().key())));
+      assertTrue(expected.equals(found), () -> found.size() + " of " + expected.size());
+    }
+  }
+
+  @Test
   void blocksInTheHeapAreNotHeldASecondTime() {
     StateMachine small =
         new StateMachine(

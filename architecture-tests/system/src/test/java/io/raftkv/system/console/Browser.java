@@ -21,6 +21,7 @@ import org.openqa.selenium.By;
 import org.openqa.selenium.ElementClickInterceptedException;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.NotFoundException;
+import org.openqa.selenium.OutputType;
 import org.openqa.selenium.StaleElementReferenceException;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
@@ -344,7 +345,7 @@ final class Browser implements AutoCloseable {
           if (options.method !== 'POST' || url.pathname !== arguments[0]) {
             return ask(url, options);
           }
-          document.querySelector('dialog')?.append('POST is held');
+          (document.querySelector('dialog') ?? document.querySelector('main')).append('POST is held');
           return released.then(() => ask(url, options));
         };
         """,
@@ -353,6 +354,30 @@ final class Browser implements AutoCloseable {
 
   void releasePosts() {
     driver.executeScript("window.releasePosts()");
+  }
+
+  /** Lets the server answer the page's next request with this method, but loses the response. */
+  void loseNextResponse(String method) {
+    driver.executeScript(
+        """
+        const ask = window.fetch;
+        window.fetch = async (url, options) => {
+          const response = await ask(url, options);
+          if (options.method !== arguments[0]) {
+            return response;
+          }
+          window.fetch = ask;
+          throw new TypeError('Failed to fetch');
+        };
+        """,
+        method);
+  }
+
+  /** Saves a picture of the window in {@code target/screenshots}, for people to look at. */
+  void screenshot(String name) throws IOException {
+    setTheme("light");
+    Path folder = Files.createDirectories(Path.of("target", "screenshots"));
+    Files.write(folder.resolve(name + ".png"), driver.getScreenshotAs(OutputType.BYTES));
   }
 
   /** Opens the row of a list that has this text. */

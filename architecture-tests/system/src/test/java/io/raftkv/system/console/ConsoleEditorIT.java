@@ -107,6 +107,12 @@ final class ConsoleEditorIT {
     browser.awaitText("Somebody has changed this key meanwhile.");
     browser.press("Save");
     browser.awaitText("Somebody has changed this key meanwhile, as revision");
+    browser.screenshot("conflict");
+    browser.press("Save"); // only the conflict's own button overwrites
+    browser.press("Keep theirs");
+    browser.awaitText("Drop your value?");
+    browser.type(Keys.ESCAPE);
+    browser.awaitNoText("Drop your value?");
     assertEquals("{\"size\":3}", user.value("config"));
     browser.assertAccessible();
     browser.press("Write mine over it");
@@ -229,7 +235,7 @@ final class ConsoleEditorIT {
   }
 
   @Test
-  void aDeletionInStepsIsFoundAndReverted() throws IOException {
+  void aDeletionOfAFolderIsFoundAndReverted() throws IOException {
     for (int batch = 0; batch < 6; batch++) {
       String puts =
           IntStream.range(100 * batch, 100 * batch + 100)
@@ -247,7 +253,7 @@ final class ConsoleEditorIT {
     browser.awaitText("lost/later");
     browser.choose("Size of a change", "At least 100 keys");
     browser.awaitNoText("lost/later");
-    browser.awaitText("600 deleted in 2 steps");
+    browser.awaitText("600 deleted");
     browser.awaitText("lost/<i>0");
     browser.openRow("600 deleted");
     browser.awaitText("550 more");
@@ -282,6 +288,8 @@ final class ConsoleEditorIT {
     browser.awaitText("it has changed again since, so it stays");
     String text = browser.text();
     assertTrue(text.indexOf("will be deleted") < text.indexOf("so it stays"), text);
+    assertTrue(text.contains("0 to restore, 1 to reset, 8 to remove, 1 to skip"), text);
+    browser.screenshot("undo");
     browser.assertAccessible();
     browser.press("Undo…");
     browser.press("Write the old values");
@@ -363,6 +371,77 @@ final class ConsoleEditorIT {
     browser.awaitText("Reverted 1 key, skipped 0");
     assertEquals(List.of("1", "3"), List.of(user.value("kept/old"), user.value("kept/new")));
     assertEquals(200, user.call("DELETE", "/keys?prefix=kept/", "").status());
+  }
+
+  @Test
+  void aNewKeyOverwritesNoOtherAndGetsNothingOfIt() throws IOException {
+    String puts =
+        "{'operations':[{'op':'put','key':'pair/a','value':'1','ttl':'1h'},{'op':'put','key':'pair/b','value':'2'}]}";
+    assertEquals(200, user.call("POST", "/batch", puts.replace('\'', '"')).status());
+    user.openPage("new-key");
+    browser.fill("Value", "mine");
+    for (String taken : List.of("a", "b")) {
+      browser.fill("Key", "pair/" + taken);
+      browser.press("Save");
+      browser.awaitText("There is such a key already");
+    }
+    browser.fill("Key", "pair/c");
+    browser.press("Save");
+    browser.awaitText("Last written");
+    assertEquals(
+        List.of("1", "2", "mine"),
+        List.of(user.value("pair/a"), user.value("pair/b"), user.value("pair/c")));
+    assertFalse(user.call("GET", "/keys?prefix=pair/c&values=true", "").text().contains("ttl"));
+    assertEquals(200, user.call("DELETE", "/keys?prefix=pair/", "").status());
+  }
+
+  @Test
+  void aWriteWhoseResponseWasLostIsNoConflict() throws IOException {
+    user.put("unsure", "1");
+    user.openKey("unsure");
+    browser.press("Edit");
+    browser.fill("Value", "2");
+    browser.loseNextResponse("PUT");
+    browser.press("Save");
+    browser.awaitText("may have been");
+    browser.press("Save");
+    browser.awaitText("Saved, as revision");
+    assertTrue(user.call("GET", "/keys/unsure/version", "").text().contains("\"version\":2"));
+  }
+
+  @Test
+  void theUndoOfARenameInItsNewFolderBringsTheOldNameBack() throws IOException {
+    user.put("old/cert", "pem");
+    assertEquals(
+        2,
+        user.call("POST", "/rename", "{\"key\":\"old/cert\",\"to\":\"new/cert\"}").status() / 100);
+    user.openPage("undo?prefix=new/");
+    browser.press("Undo only this…");
+    browser.awaitText("So this undo takes all its keys.");
+    browser.press("Undo…");
+    browser.press("Write the old values");
+    browser.awaitText("Reverted 2 keys, skipped 0");
+    assertEquals("pem", user.value("old/cert"));
+    assertEquals(200, user.call("DELETE", "/keys?prefix=old/", "").status());
+  }
+
+  @Test
+  void aRevertTakesOnlyItsFolderAndLeavesItsLock() throws IOException {
+    String since = Instant.now().toString();
+    user.put("r/in", "1");
+    user.put("rx/out", "1");
+    assertEquals(200, user.call("POST", "/locks/r/job", "{\"ttl\":\"1h\"}").status());
+    user.openPage("undo?prefix=r");
+    browser.press("Go back to an earlier time…");
+    browser.fill("Since", "0 min");
+    browser.press("Compare");
+    browser.awaitText("to restore");
+    browser.fill("Since", since);
+    browser.press("Compare");
+    browser.awaitText("it belongs to a lock");
+    browser.awaitText("0 to restore, 0 to reset, 1 to remove, 0 to skip");
+    assertEquals(200, user.call("DELETE", "/keys?prefix=r/", "").status());
+    assertEquals(200, user.call("DELETE", "/keys?prefix=rx/", "").status());
   }
 
   @Test

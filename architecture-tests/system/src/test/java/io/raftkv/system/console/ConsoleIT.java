@@ -12,6 +12,7 @@ import io.raftkv.system.network.NetworkNamespaces;
 import io.raftkv.testkit.LoopbackPort;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ final class ConsoleIT {
   private static final List<InProcessServer> NODES = new ArrayList<>();
 
   @TempDir static Path folder;
+  private static URI served;
   private static ServerClient follower;
   private static Browser browser;
   private static ConsoleUser user;
@@ -42,9 +44,9 @@ final class ConsoleIT {
   @BeforeAll
   static void start() throws IOException {
     browser = Browser.start();
-    URI uri = startCluster();
-    follower = new ServerClient(uri);
-    user = new ConsoleUser(browser, uri, follower);
+    served = startCluster();
+    follower = new ServerClient(served);
+    user = new ConsoleUser(browser, served, follower);
   }
 
   /** Starts all nodes, and returns the address of a follower. */
@@ -331,6 +333,64 @@ final class ConsoleIT {
     browser.press("Go on (1 change)");
     browser.awaitText("second");
     browser.assertAccessible();
+  }
+
+  @Test
+  void aWatchMissesNothingWithoutANote() throws IOException {
+    user.openPage("watch?prefix=busy/");
+    browser.awaitText("live");
+    browser.setTabVisible(false);
+    user.put("busy/first", "while cut off");
+    browser.tick("expired");
+    browser.setTabVisible(true);
+    browser.awaitText("while cut off");
+    browser.press("Pause");
+    String puts =
+        IntStream.range(0, 700)
+            .mapToObj(i -> "{\"op\":\"put\",\"key\":\"busy/" + i + "\",\"value\":\"\"}")
+            .collect(Collectors.joining(",", "{\"operations\":[", "]}"));
+    assertEquals(200, user.call("POST", "/batch", puts).status());
+    browser.press("Go on (700 changes)");
+    browser.awaitText("Earlier changes are not shown.");
+    assertEquals(200, user.call("DELETE", "/keys?prefix=busy/", "").status());
+  }
+
+  @Test
+  void anImportAndItsUndoOutlastChangesOfTheLeader() throws IOException {
+    Path file =
+        Files.write(
+            folder.resolve("many.properties"),
+            IntStream.range(0, 2_500).mapToObj(i -> i + "=v").toList());
+    user.openPage("import?prefix=moving/");
+    browser.upload("File", file);
+    browser.holdPosts("/revert");
+    browser.press("Import 2,500 keys");
+    browser.awaitText("POST is held");
+    browser.loseNextResponse("POST");
+    browser.releasePosts();
+    changeTheLeader();
+    browser.awaitText("Imported 2,500 keys: 2,500 created, 0 overwritten");
+    browser.press("Undo");
+    browser.press("Undo…");
+    browser.press("Write the old values");
+    changeTheLeader();
+    browser.awaitText("Reverted 2,500 keys, skipped 0");
+    assertTrue(user.call("GET", "/keys?prefix=moving/", "").text().contains("\"keys\":[]"));
+  }
+
+  /** Hands the leadership to the node that neither leads nor serves the browser. */
+  private static void changeTheLeader() throws IOException {
+    InProcessServer next =
+        NODES.stream()
+            .filter(node -> !node.leads() && !node.awaitReady().equals(served))
+            .findFirst()
+            .orElseThrow();
+    ServerClient.Reply reply =
+        user.call(
+            "POST",
+            "/cluster/leadership/transfer",
+            "{\"node_id\":\"" + NAMES.get(NODES.indexOf(next)) + "\"}");
+    assertEquals(200, reply.status(), reply.text());
   }
 
   @Test

@@ -281,11 +281,12 @@ final class ConsolePagesIT {
     signIn("admin");
     choose("app/", "\ufeff" + String.join("\r\n\r\n", lines) + "\r\n \r\n");
     browser.awaitText("Nothing is written yet.");
-    assertShownInOrder("Keys to overwrite", "app/empty", "Keys to create\n", MARKUP, "app/zeros");
+    assertShownInOrder(
+        "app/empty", "will be overwritten", "not yet", MARKUP, "will be created", "app/zeros");
     assertReadable();
     assertEquals("not yet", user.value("app%2Fempty"));
     browser.press("Import 6 keys");
-    browser.awaitText("Imported 6 keys: 5 created, 1 overwritten.");
+    browser.awaitText("Imported 6 keys: 5 created, 1 overwritten, 0 deleted.");
 
     browser.press("Show the keys");
     Path ofConsole = browser.download("Export", folder.resolve("app.jsonl"));
@@ -298,14 +299,15 @@ final class ConsolePagesIT {
     assertHasLines(lines, ofKvcli);
     browser.press("Import…");
     browser.upload("File", ofKvcli);
-    browser.press("Import 6 keys");
-    browser.awaitText("Imported 6 keys: 0 created, 6 overwritten.");
+    browser.press("Import 1 key"); // its time to live starts again
+    browser.awaitText("Imported 1 key: 0 created, 1 overwritten");
   }
 
   /** Compares the lines, and allows the time to live to have run for up to three minutes. */
   private static void assertHasLines(List<String> lines, Path file) throws IOException {
     List<String> found =
         Files.readAllLines(file).stream()
+            .map(line -> line.replaceFirst(",\"mark\":\"\\w+\"", ""))
             .map(line -> line.replaceFirst("\"ttl\":7[01]\\d{5}}$", "\"ttl\":7190000}"))
             .toList();
     assertTrue(lines.equals(found), () -> file + " has other lines");
@@ -329,12 +331,12 @@ final class ConsolePagesIT {
             "The field value must be a string of Unicode text.",
             line("in/a", "again"),
             "key in/a. Line 1 has the same key.",
-            line(MARKUP, ""),
-            "key " + MARKUP + ". The key is outside of this folder.",
-            line("in/" + "k".repeat(2 * VALUE_BYTES_MAX), ""),
-            "The key has 2,097,155 bytes",
+            json("{'key':'in/b','value':'','mark':'last'}"),
+            "lacks the beginning of its export",
+            line("in/" + "k".repeat(5_000), "x".repeat(VALUE_BYTES_MAX * 7 / 4)),
+            "it has 5003 bytes",
             line("in/b", "x".repeat(2 * VALUE_BYTES_MAX)),
-            "key in/b. The value has 2,097,152 bytes");
+            "its value has 2097152 bytes");
     for (var fault : faults.entrySet()) {
       choose("in/", line("in/a", "sound") + "\n\n" + fault.getKey());
       browser.awaitText(fault.getValue());
@@ -361,12 +363,12 @@ final class ConsolePagesIT {
 
     String yaml = "db:\n  port: 010\n  tls: no\nstädte: [Köln]\n";
     browser.upload("File", Files.writeString(folder.resolve("shop.yml"), yaml));
-    browser.awaitText("Keys to overwrite");
+    browser.awaitText("will be overwritten");
     assertShownInOrder(
-        "Unchanged", "shop/db/port", "8080", "010", "Keys to create", "shop/städte/0");
+        "Unchanged", "shop/db/port", "8080", "010", "shop/städte/0", "will be created", "Köln");
     assertReadable();
     browser.press("Import 2 keys");
-    browser.awaitText("Imported 2 keys: 1 created, 1 overwritten.");
+    browser.awaitText("Imported 2 keys: 1 created, 1 overwritten");
     assertEquals("010", user.value("shop%2Fdb%2Fport"));
   }
 
@@ -386,22 +388,78 @@ final class ConsolePagesIT {
     String scopes =
         "/auth/users/%s/scopes".formatted(addUser("bo", "'role':'write','scopes':['s/']"));
     List<String> lines = new ArrayList<>();
-    for (int i = 0; i < 500; i++) {
+    for (int i = 0; i < 1_000; i++) {
       lines.add(line("s/a/" + i, ""));
     }
     signIn("bo");
     choose("", String.join("\n", lines) + "\n" + line("t/last", ""));
-    browser.awaitText("line 501, key t/last. You may not write this key.");
+    browser.awaitText("you may not write it");
+    assertShownInOrder("1 key cannot be written", "t/last");
     choose("", String.join("\n", lines) + "\n" + line("s/last", ""));
-    browser.awaitText("and 401 more");
+    browser.press("Show more keys");
+    browser.awaitText("901 more");
+    browser.holdPosts("/revert");
+    browser.press("Import 1,001 keys");
+    browser.awaitText("POST is held");
     call("PUT", scopes, "{'scopes':['s/a/']}");
-    browser.press("Import 501 keys");
-    browser.awaitText("The import stopped at line 501, key s/last.");
-    browser.awaitText("The server has confirmed 500 of 501 keys: 500 created, 0 overwritten.");
+    browser.releasePosts();
+    browser.awaitText("The server has confirmed: 1,000 created, 0 overwritten");
     assertFalse(browser.text().contains("may have been written"));
     call("PUT", scopes, "{'scopes':['s/']}");
     browser.press("Continue from there");
-    browser.awaitText("Imported 501 keys: 501 created, 0 overwritten.");
+    browser.awaitText("Imported 1,001 keys: 1,001 created, 0 overwritten");
+  }
+
+  @Test
+  void aFolderIsExportedAndAnotherMadeEqualToIt() throws IOException {
+    user.put("live/db/host", "db1.example.com");
+    user.put("live/db/port", "5432");
+    user.put("live/admins/0", "ann");
+    call("POST", "/locks/live/migration", "{'ttl':'1h'}");
+    user.put("staging/db/host", "localhost");
+    user.put("staging/debug", "true");
+    signIn("admin");
+    user.openPage("keys?prefix=live/");
+    Path yaml = browser.download("Export as YAML", folder.resolve("live.yaml"));
+    browser.awaitText("leaves out 1 key with a lease");
+    assertReadable();
+    Path lines = browser.download("Export", folder.resolve("live.jsonl"));
+    signIn("admin");
+    user.openPage("import?prefix=staging/");
+    browser.upload("File", lines);
+    browser.awaitText("Import 3 keys");
+    browser.choose("Other keys of this folder", "Delete them");
+    browser.awaitText("will be deleted");
+    assertShownInOrder(
+        "staging/debug",
+        "true",
+        "staging/db/host",
+        "localhost",
+        "db1.example.com",
+        "staging/admins/0",
+        "ann");
+    assertReadable();
+    browser.screenshot("import-narrow");
+    browser.resize(1280);
+    browser.screenshot("import");
+    browser.resize(390);
+
+    user.put("staging/hotfix", "1");
+    browser.press("Import 3 keys, delete 1");
+    browser.awaitText("Somebody has written to these keys since the preview. Nothing was written.");
+    assertEquals("localhost", user.value("staging/db/host"));
+    browser.press("Check again");
+    browser.press("Import 3 keys, delete 2");
+    browser.awaitText("2 created, 1 overwritten, 2 deleted.");
+
+    user.put("staging/admins/1", "bob");
+    user.openPage("keys?prefix=staging/");
+    browser.press("Import…");
+    browser.upload("File", yaml);
+    browser.press("Import 0 keys, delete 1");
+    browser.awaitText("0 created, 0 overwritten, 1 deleted.");
+    assertEquals(404, user.call("GET", "/keys/staging/admins/1", "").status());
+    call("DELETE", "/keys?prefix=live/", "");
   }
 
   /** Chooses a file with this text for an import into the folder. */

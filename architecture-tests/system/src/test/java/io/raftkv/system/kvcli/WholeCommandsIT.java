@@ -24,17 +24,24 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Several authors run commands of kvcli at once, in a store with shards. Some commands are killed
- * halfway. Each command must be one row of the list, and each undo exact or name what it has left.
+ * halfway, or lose a response. The folders have locks, leases and times to live, and one has little
+ * room. Each command must be one row of the list and do what its preview has shown. Each undo must
+ * be exact, or name what it has left. No lock may have two holders.
  */
 final class WholeCommandsIT {
   private static final int AUTHORS = 3;
-  private static final int ROUNDS = 16;
+  private static final int ROUNDS = 24;
+
+  /** The room of the last folder, which holds one large import but not two. */
+  private static final String QUOTA = "256KiB";
+
   private static final String PASSWORD = "harbour-lantern";
   private static final JsonMapper JSON = new JsonMapper();
 
@@ -57,7 +64,11 @@ final class WholeCommandsIT {
                         "undo of several",
                         "undo of an undo",
                         "killed import",
-                        "killed undo")),
+                        "killed undo",
+                        "lost response",
+                        "plan without room",
+                        "revert past a lock",
+                        "revert past a lease")),
         reached::toString);
   }
 
@@ -87,7 +98,11 @@ final class WholeCommandsIT {
         folders.add(
             new ModelledFolder(
                 "f" + i + "/", folder.resolve("f" + i), server, seed * AUTHORS + i, reached));
-        split(node.uri(), admin, "f" + i + "/x/z");
+        if (i < AUTHORS - 1) {
+          shard(node.uri(), admin, "split", "f" + i + "/x/z");
+        } else {
+          shard(node.uri(), admin, "keep-together", "f" + i + "/", "--quota", QUOTA);
+        }
         int shards = i + 2;
         Await.until(
             Duration.ofSeconds(60),
@@ -126,15 +141,13 @@ final class WholeCommandsIT {
     return JSON.readTree(server.call("POST", "/auth/login", body).text()).path("token").asText();
   }
 
-  private void split(URI server, String admin, String key) throws Exception {
+  private void shard(URI server, String admin, String... arguments) throws Exception {
     KvCliProcess.Ended ended =
         KvCliProcess.run(
             directory,
             Map.of("RAFTKV_SERVER", server.getAuthority(), "RAFTKV_TOKEN", admin),
             "",
-            "shard",
-            "split",
-            key);
+            Stream.concat(Stream.of("shard"), Stream.of(arguments)).toArray(String[]::new));
     assertEquals(0, ended.code(), ended::toString);
   }
 }

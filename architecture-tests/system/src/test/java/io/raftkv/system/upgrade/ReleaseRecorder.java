@@ -159,11 +159,12 @@ final class ReleaseRecorder {
     put(client, key, "negative?lease=ffffffffffffffe6", "until the lease ends");
   }
 
-  /** Writes with both kinds of idempotency keys, in batches of format 13. */
+  /** Writes with both kinds of idempotency keys, in batches of format 13, and then one of 14. */
   private static void writeOnce(ServerClient client, String key, int number) throws IOException {
     for (String id : List.of("job-7/" + number, new UUID(7, number).toString())) {
       put(client, key, "once", "done", "Idempotency-Key", id);
     }
+    put(client, key, "users/4" + number, "named like the key of a lock");
   }
 
   /** Records a restored server. Its log continues the backup at later revisions. */

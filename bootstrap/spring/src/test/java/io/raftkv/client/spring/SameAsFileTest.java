@@ -8,6 +8,7 @@ import io.raftkv.client.RaftKvClient;
 import io.raftkv.client.testing.FakeRaftKv;
 import io.raftkv.formats.ConfigurationFile;
 import io.raftkv.formats.Format;
+import io.raftkv.formats.SpringFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -102,7 +104,7 @@ final class SameAsFileTest {
                               List.of("\n", "\n      tags: [x, 01]\n", "\n      tags: []\n"))));
     }
     List<String> names = someNames(random);
-    text.append(names.isEmpty() ? "" : "  roles:\n");
+    text.append(names.isEmpty() ? any(random, List.of("", "  roles: {}\n")) : "  roles:\n");
     names.forEach(
         name ->
             text.append("    ")
@@ -153,6 +155,53 @@ final class SameAsFileTest {
     ConfigDataEnvironmentPostProcessor.applyTo(
         environment, null, null, StringUtils.commaDelimitedListToSet(profiles));
     return Binder.get(environment).bindOrCreate("shop", Shop.class);
+  }
+
+  @Test
+  void theStoreBindsWhatAFolderWithFilesOfProfilesBinds() throws IOException {
+    try (FakeRaftKv store = FakeRaftKv.start();
+        RaftKvClient client = store.clientBuilder().build()) {
+      for (int seed = 0; seed < 10; seed++) {
+        Random random = new Random(seed);
+        Path files = Files.createDirectory(directory.resolve("seed" + seed));
+        SpringFolder folder = new SpringFolder();
+        for (String name :
+            SpringFolder.filesAmong(
+                List.of(
+                    "application.yml",
+                    "application.properties",
+                    "application-prod.yml",
+                    "application-prod.properties",
+                    "application-test.yml"))) {
+          Path file =
+              Files.writeString(
+                  files.resolve(name),
+                  name.endsWith(".yml") ? yaml(random, false) : properties(random, 0, false));
+          folder.add(
+              name,
+              (ConfigurationFile.Read)
+                  ConfigurationFile.read(
+                      SpringFolder.formatOf(name), Files.readAllBytes(file), 1 << 20));
+        }
+        String prefix = "shop" + seed + "/";
+        folder
+            .finish()
+            .entries()
+            .forEach(
+                each ->
+                    client.put(
+                        prefix + new String(each.key(), UTF_8), new String(each.value(), UTF_8)));
+        for (String profiles : List.of("", "prod", "prod,test", "test,prod")) {
+          assertEquals(
+              bind(profiles, "--spring.config.location=file:" + files + "/"),
+              bind(
+                  profiles,
+                  "--spring.config.import=raftkv:" + prefix,
+                  "--raftkv.endpoints=" + store.endpoint()),
+              "seed " + seed + ", profiles " + profiles);
+        }
+      }
+    }
   }
 
   @ParameterizedTest

@@ -307,6 +307,28 @@ final class PlanRouteTest extends HttpTestCase {
   }
 
   @Test
+  void aValueThatReplacesAnotherNeedsOnlyTheDifference() throws IOException {
+    server.cluster.members =
+        List.of(
+            new Cluster.Member("n1", "", true, "leader", null, "1", 1, 1, 1, null, null, Map.of()));
+    write(plan(entries(500, "x".repeat(100))));
+    server.live.store().limit(server.live.machine().bytes() + 10_000);
+    assertEquals("store_full", plan(entries(500, "y".repeat(200))).refusal());
+    write(plan(entries(500, "y".repeat(100))));
+  }
+
+  @Test
+  void hiddenKeysStayOnRequest() throws IOException {
+    for (String key : List.of(".a", "b/.c/d", "e.f")) {
+      put("/keys/d/" + key, "1");
+    }
+    assertEquals(
+        List.of("left_out d/.a hidden", "left_out d/b/.c/d hidden", "delete d/e.f", "create d/g"),
+        plan("'prefix':'d/','delete':true,'keep_hidden':true,'entries':[{'key':'d/g','value':''}]")
+            .lines());
+  }
+
+  @Test
   void refusesWhatIsNoPlan() throws IOException {
     assertEquals("empty_source", plan("'prefix':'a','delete':true,'entries':[]").refusal());
     assertEquals("folders_overlap", plan("'prefix':'a/b/','copy_of':'a/'").refusal());
