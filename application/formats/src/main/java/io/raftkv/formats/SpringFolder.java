@@ -41,7 +41,7 @@ public final class SpringFolder {
     return names.stream()
         .filter(NAME.asMatchPredicate())
         .sorted(
-            Comparator.comparing(
+            Comparator.comparingInt(
                     (String name) -> ENDINGS.indexOf(name.substring(name.lastIndexOf('.') + 1)))
                 .thenComparing(name -> name))
         .toList();

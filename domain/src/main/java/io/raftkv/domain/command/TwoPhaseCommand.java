@@ -104,7 +104,7 @@ public sealed interface TwoPhaseCommand {
         });
   }
 
-  /** Works as {@link Command#withoutFingerprint}. */
+  /** Returns this step without the fingerprint of its request. */
   default TwoPhaseCommand withoutFingerprint() {
     return switch (this) {
       case RecordOutcome(var keys, var recorded) ->

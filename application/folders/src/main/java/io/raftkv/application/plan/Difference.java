@@ -18,7 +18,7 @@ public record Difference(
     Action action,
     @Nullable Obstacle obstacle,
     long timeToLiveMillis) {
-  /** What a plan does with a key. */
+  /** The step that a plan takes for a key. */
   public enum Action {
     /** Writes or deletes the key, unless it has changed since the plan. */
     WRITE,

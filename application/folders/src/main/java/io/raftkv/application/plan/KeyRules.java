@@ -26,7 +26,7 @@ public final class KeyRules {
   private final boolean withLeases;
   private final Map<Long, CompletableFuture<LeaseReply<?>>> leases = new HashMap<>();
 
-  /** What the user has named, and so what the job is. */
+  /** The thing that the user has named. */
   public enum Job {
     /** A folder's state. Locks, and surplus keys with a lease, are no part of it. */
     FOLDER,

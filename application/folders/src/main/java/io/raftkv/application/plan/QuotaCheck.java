@@ -22,7 +22,7 @@ final class QuotaCheck {
   private final Map<Integer, Use> uses = new TreeMap<>(); // by the hash of the quota's name
   private long savedByPacking;
 
-  /** What a plan adds to one quota, in bytes. */
+  /** The bytes that a plan adds to one quota. */
   private static final class Use {
     long before; // the open step
     long added; // by the open step

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * rename differ only in this. For one request: it is created from a {@link Cursor}.
  */
 public interface Target {
-  /** How a plan deals with a key that it cannot write. */
+  /** The way in which a plan deals with a key that it cannot write. */
   enum Mode {
     /** The key is skipped, and the others are written. */
     EACH_KEY,

@@ -6,18 +6,19 @@ import io.raftkv.domain.mvcc.VersionedValue;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.HexFormat;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The numbers of keys by what a plan does with them, and a checksum of what it has compared. */
 public final class Totals {
-  private final long[] counts = new long[Count.values().length];
+  private final Map<Count, Long> counts = new EnumMap<>(Count.class);
   private final MessageDigest digest = sha256();
   private long storeSum;
   private long wantedSum;
 
-  /** What happens to a key. */
+  /** The effect of a plan on a key. */
   public enum Count {
     CREATE,
     CHANGE,
@@ -38,17 +39,20 @@ public final class Totals {
   }
 
   Totals(Cursor from) {
-    Arrays.setAll(counts, _ -> from.number());
+    for (Count count : Count.values()) {
+      counts.put(count, from.number());
+    }
     storeSum = from.number();
     wantedSum = from.number();
   }
 
   void save(Cursor next) {
-    next.add(counts).add(storeSum, wantedSum);
+    counts.values().forEach(next::add);
+    next.add(storeSum, wantedSum);
   }
 
   void add(Difference each) {
-    counts[Count.of(each).ordinal()]++;
+    counts.merge(Count.of(each), 1L, Long::sum);
   }
 
   /** Adds a key to the checksums. They are sums, so they do not depend on where pages end. */
@@ -82,7 +86,7 @@ public final class Totals {
   }
 
   public long get(Count count) {
-    return counts[count.ordinal()];
+    return counts.getOrDefault(count, 0L);
   }
 
   /** Returns the checksum of the present keys, followed by that of the wanted ones. */

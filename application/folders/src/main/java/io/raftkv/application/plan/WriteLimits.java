@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.function.ToIntFunction;
 
 /**
- * What one caller may write now. Sizes are in bytes, and the keys are those that the caller sees.
+ * The present limits of one caller's writes. Sizes are in bytes, and the keys are those that the
+ * caller sees.
  *
  * @param valueBytes returns the longest value for a key; negative if the key is too long
  * @param commandBytes the largest command that every group's log takes

@@ -56,7 +56,7 @@ final class NetChanges {
     }
   }
 
-  /** What one revision has done to a key. */
+  /** The effect of one revision on a key. */
   private record Write(@Nullable VersionedValue before, @Nullable VersionedValue after) {}
 
   NetChanges(Reads reads, ChangeSelection selection) {

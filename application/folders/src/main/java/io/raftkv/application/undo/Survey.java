@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** What some changes have done to some keys, from the rows of the history. It reads no values. */
+/** The effects of some changes on some keys, from the rows of the history. It reads no values. */
 public final class Survey {
   /** The most pages of rows to read, so that the work for one request is bounded. */
   private static final int READS_MAX = 250;

@@ -52,7 +52,9 @@ public final class UndoTarget implements Target {
   public UndoTarget(Cursor from, KeyRange range, ChangeSelection selection) {
     this.range = range;
     this.selection = selection;
-    pass = Pass.values()[Math.floorMod(from.number(), Pass.values().length)];
+    boolean isRestoring = from.flag();
+    boolean isRemoving = from.flag();
+    pass = isRestoring ? Pass.RESTORED : isRemoving ? Pass.REMOVED : Pass.ALL;
     hasOneDeletion = from.flag();
     hasDeletedOutside = from.flag();
     for (int left = from.count(); left > 0; left--) {
@@ -152,7 +154,8 @@ public final class UndoTarget implements Target {
 
   @Override
   public void save(Cursor next) {
-    next.add(pass.ordinal()).add(hasOneDeletion).add(hasDeletedOutside).add(lost.size());
+    next.add(pass == Pass.RESTORED).add(pass == Pass.REMOVED);
+    next.add(hasOneDeletion).add(hasDeletedOutside).add(lost.size());
     lost.forEach(next::add);
     diff.save(next);
   }

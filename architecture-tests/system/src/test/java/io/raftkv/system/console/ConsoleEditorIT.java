@@ -403,7 +403,7 @@ final class ConsoleEditorIT {
     browser.fill("Value", "2");
     browser.loseNextResponse("PUT");
     browser.press("Save");
-    browser.awaitText("may have been");
+    browser.awaitText("The server does not answer.");
     browser.press("Save");
     browser.awaitText("Saved, as revision");
     assertTrue(user.call("GET", "/keys/unsure/version", "").text().contains("\"version\":2"));

@@ -103,19 +103,7 @@ final class WholeCommandsIT {
         } else {
           shard(node.uri(), admin, "keep-together", "f" + i + "/", "--quota", QUOTA);
         }
-        int shards = i + 2;
-        Await.until(
-            Duration.ofSeconds(60),
-            "the new shard serves",
-            () -> {
-              JsonNode table =
-                  JSON.readTree(
-                      server
-                          .call("GET", "/cluster/shards", "", "Authorization", "Bearer " + admin)
-                          .text());
-              return table.path("count").asInt() == shards
-                  && table.findValuesAsText("stage").stream().allMatch("serving"::equals);
-            });
+        awaitShards(server, admin, i + 2);
       }
       for (int round = 0; round < ROUNDS; round++) {
         List<Future<?>> steps = new ArrayList<>();
@@ -134,6 +122,21 @@ final class WholeCommandsIT {
         }
       }
     }
+  }
+
+  private static void awaitShards(ServerClient server, String admin, int shards) {
+    Await.until(
+        Duration.ofSeconds(60),
+        "the new shard serves",
+        () -> {
+          JsonNode table =
+              JSON.readTree(
+                  server
+                      .call("GET", "/cluster/shards", "", "Authorization", "Bearer " + admin)
+                      .text());
+          return table.path("count").asInt() == shards
+              && table.findValuesAsText("stage").stream().allMatch("serving"::equals);
+        });
   }
 
   private static String login(ServerClient server, String user) throws IOException {

@@ -47,6 +47,7 @@ final class SameAsFileTest {
           "\"a: b\"",
           "2027-01-05",
           "12:30",
+          "{}",
           "a/b",
           "7");
   private static final List<String> NAMES =
@@ -104,7 +105,7 @@ final class SameAsFileTest {
                               List.of("\n", "\n      tags: [x, 01]\n", "\n      tags: []\n"))));
     }
     List<String> names = someNames(random);
-    text.append(names.isEmpty() ? any(random, List.of("", "  roles: {}\n")) : "  roles:\n");
+    text.append(names.isEmpty() ? "" : "  roles:\n");
     names.forEach(
         name ->
             text.append("    ")

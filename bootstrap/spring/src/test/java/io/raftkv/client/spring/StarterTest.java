@@ -230,7 +230,7 @@ final class StarterTest {
                         "raftkv.api-key",
                         "secret")))
             .bindOrCreate(RaftKvProperties.PREFIX, RaftKvProperties.class);
-    PrefixImport.Prefix prefix = new PrefixImport.Prefix("app/", true, false, away);
+    PrefixImport.Prefix prefix = new PrefixImport.Prefix("app/", true, false, away, List.of());
     new PrefixImport(target -> log).load(DefaultBootstrapContext::new, prefix);
     assertLinesMatch(
         List.of("starting without the prefix app/ of RaftKV at .*in-process:none.*: .+"), warnings);

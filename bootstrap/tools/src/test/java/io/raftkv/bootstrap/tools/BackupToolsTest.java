@@ -212,9 +212,12 @@ final class BackupToolsTest {
         succeeded(run("export", "--from", location.resolve(OLDER), "--prefix", "team-a/"))
             .lines()
             .toList();
-    assertEquals("{\"key\":\"team-a/x\",\"value\":\"ä\\n\"}", lines.getFirst());
+    assertEquals("{\"key\":\"team-a/x\",\"value\":\"ä\\n\",\"mark\":\"first\"}", lines.getFirst());
     assertTrue(
-        lines.get(1).matches("\\{\"key\":\"team-a/y\",\"value_base64\":\"gA==\",\"ttl\":\\d+\\}"),
+        lines
+            .get(1)
+            .matches(
+                "\\{\"key\":\"team-a/y\",\"value_base64\":\"gA==\",\"ttl\":\\d+,\"mark\":\"last\"\\}"),
         lines.get(1));
     assertEquals(2, lines.size(), "expired keys are left out");
     assertEquals(3, succeeded(run("export", "--from", location.resolve(OLDER))).lines().count());

@@ -64,7 +64,10 @@ final class ContinuousToolsTest {
   private String keys(String moment) {
     Ended ended = run("export", moment);
     assertEquals(0, ended.code(), ended::toString);
-    return ended.out().replaceAll("\\{\"key\":\"(.*)\",\"value\":\"(.*)\"}\n", "$1=$2 ").strip();
+    return ended
+        .out()
+        .replaceAll("\\{\"key\":\"(.*)\",\"value\":\"([^\"]*)\".*}\n", "$1=$2 ")
+        .strip();
   }
 
   @Test

@@ -123,7 +123,7 @@ final class CallerLimits {
       quotas.add(
           new Quota(name, heap.quotaBytes(), heap.bytes(), keys, MemoryEstimate.DISK_FROM_BYTES));
     }
-    return quotas;
+    return List.copyOf(quotas);
   }
 
   private static String nameOfQuota(Shard shard) {

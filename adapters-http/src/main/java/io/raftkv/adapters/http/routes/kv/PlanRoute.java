@@ -139,10 +139,13 @@ record PlanRoute(UseCases useCases) {
     if (page.target() instanceof ImportTarget imported) {
       json.writeNumberField("entries_taken", imported.taken());
     }
-    if (page.target() instanceof UndoTarget undo && undo.survey() instanceof Survey survey) {
-      DifferenceJson.write(json, survey);
-      json.writeBooleanField("may_be_step", survey.mayBeStep());
-      json.writeNumberField("keys_outside", undo.keysOutside());
+    if (page.target() instanceof UndoTarget undo) {
+      Survey survey = undo.survey();
+      if (survey != null) {
+        DifferenceJson.write(json, survey);
+        json.writeBooleanField("may_be_step", survey.mayBeStep());
+        json.writeNumberField("keys_outside", undo.keysOutside());
+      }
     }
     json.writeBooleanField("has_more", page.next() != null);
     if (page.next() == null) {

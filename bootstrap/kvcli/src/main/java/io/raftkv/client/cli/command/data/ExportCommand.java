@@ -147,9 +147,9 @@ public final class ExportCommand implements Runnable {
         default ->
             throw new CliException(
                 CliException.USAGE,
-                "kvcli writes no ."
+                "an export cannot be a ."
                     + TerminalText.printable(ending)
-                    + " files; end the name with .jsonl, .yaml or .properties, or give --format");
+                    + " file; end the name with .jsonl, .yaml or .properties, or give --format");
       };
     }
     return Format.named(formatName)
@@ -270,13 +270,16 @@ public final class ExportCommand implements Runnable {
       }
       if (whole == null) {
         write(data, value);
-      } else if (whole.add(
-              data.path("key").asText(),
-              !data.has("key_base64"),
-              value,
-              data.hasNonNull("lease") || data.hasNonNull("ttl"))
-          instanceof ConfigurationWriter.Refused refused) {
-        throw refusal(refused);
+      } else {
+        var refused =
+            whole.add(
+                data.path("key").asText(),
+                !data.has("key_base64"),
+                value,
+                data.hasNonNull("lease") || data.hasNonNull("ttl"));
+        if (refused != null) {
+          throw refusal(refused);
+        }
       }
       progress.setDone(++written);
       return true;

@@ -3,6 +3,7 @@ package io.raftkv.client.cli.command.kv;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
 import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.io.JsonText;
 import io.raftkv.client.cli.io.TerminalText;
@@ -31,7 +32,7 @@ final class PlanPages {
   private JsonNode page = JsonText.MAPPER.createObjectNode();
 
   /** A request for {@code POST /revert}, and the number of keys that it writes. */
-  record Step(byte[] body, long keys) {}
+  record Step(ByteString body, long keys) {}
 
   /**
    * Creates a reader.
@@ -115,7 +116,7 @@ final class PlanPages {
       open.forEach(
           change ->
               changes.add(((ObjectNode) change).without(List.of("new", "size", "action", "step"))));
-      steps.accept(new Step(bytesOf(body), keys));
+      steps.accept(new Step(ByteString.copyFromUtf8(body.toString()), keys));
     }
     open.clear();
   }

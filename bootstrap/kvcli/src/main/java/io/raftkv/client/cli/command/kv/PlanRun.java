@@ -165,7 +165,7 @@ final class PlanRun {
               page -> show(page, goal),
               step -> {
                 if (!dryRun) {
-                  requestsFor(step.body()).forEach(draft::add);
+                  requestsFor(step.body().toByteArray()).forEach(draft::add);
                 }
               });
       var _ = pages.readAll();

@@ -127,7 +127,7 @@ public final class WholePlan implements AutoCloseable {
   }
 
   private void keep(PlanPages.Step step) {
-    bytes += step.body().length;
+    bytes += step.body().size();
     if (bytes > MEMORY_BYTES_MAX) {
       throw new CliException(
           CliException.REFUSED,
@@ -186,7 +186,7 @@ public final class WholePlan implements AutoCloseable {
   }
 
   private void send(PlanPages.Step step) {
-    StepConflict.throwIfSkipped(server.write(step.body(), UUID.randomUUID()));
+    StepConflict.throwIfSkipped(server.write(step.body().toByteArray(), UUID.randomUUID()));
     written += step.keys();
   }
 

@@ -93,9 +93,9 @@ final class ConfigurationImportTest {
     try (CannedServer server = EmptyStore.serve()) {
       assertEquals(
           0, cli(server, "import", "--format=spring", "--prefix=p", folder.toString()).code());
-      assertEquals(List.of("p/@prod/port=2 p/admins[0]=ann p/port=1"), EmptyStore.steps(server));
+      assertEquals(List.of("p/@prod/port=2 p/admins/0=ann p/port=1"), EmptyStore.steps(server));
       assertTrue(
-          server.requests().stream().anyMatch(request -> request.contains("\"list\":\"[\"")));
+          server.requests().stream().anyMatch(request -> request.contains("\"list\":\"/\"")));
     }
   }
 

@@ -148,11 +148,13 @@ final class ExportImportTest {
         assertTrue(
             cli(server, "export", folder.resolve(name).toString())
                 .err()
-                .contains("kvcli writes no"));
+                .contains("an export cannot be"));
       }
       for (String name : List.of("a.yaml", "a.properties")) {
         assertTrue(
-            cli(server, "export", folder.resolve(name).toString()).err().contains("time to live"));
+            cli(server, "export", folder.resolve(name).toString())
+                .err()
+                .contains("make it permanent"));
       }
     }
     try (var left = Files.list(folder)) {
