@@ -93,9 +93,8 @@ class Trial:
     def run(self, words: list[str], target: Json | None, entries: list[Json] | None = None) -> None:
         if self.by_kvcli:
             command = [f"{self.dist}/bin/kvcli", "--server", f"127.0.0.1:{self.node.port}", "--timeout", "60s", *words]
-            process = subprocess.Popen(
-                command, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, env=os.environ | {"XDG_STATE_HOME": self.work}
-            )
+            environment = os.environ | {"XDG_STATE_HOME": self.work}
+            process = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, env=environment)
             errors = process.stderr.read() if process.stderr else b""
             _, status, usage = os.wait4(process.pid, 0)
             if status:
@@ -112,7 +111,8 @@ class Trial:
             out.writelines(f"{key}={letter * VALUE_BYTES}\n" for key in self.names)
         entries = [{"key": self.folder + key, "value": letter * VALUE_BYTES} for key in self.names]
         with self.measured(name, self.count):
-            self.run(["import", "--delete", "--prefix", self.folder, file], {"prefix": self.folder, "delete": True}, entries)
+            target = {"prefix": self.folder, "delete": True}
+            self.run(["import", "--delete", "--prefix", self.folder, file], target, entries)
 
     def put_singly(self) -> None:
         change = self.api.call("POST", "/changes")["id"]
@@ -135,7 +135,8 @@ class Trial:
 
     def revert(self, name: str, revision: int) -> None:
         with self.measured(name, self.count):
-            self.run(["revert", "--yes", "--to", str(revision), self.folder], {"prefix": self.folder, "revision": revision})
+            target = {"prefix": self.folder, "revision": revision}
+            self.run(["revert", "--yes", "--to", str(revision), self.folder], target)
 
     def revision(self) -> int:
         return int(self.api.call("GET", "/keys?limit=1")["revision"])

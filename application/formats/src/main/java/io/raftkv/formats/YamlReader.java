@@ -125,7 +125,7 @@ final class YamlReader {
     }
     if (node instanceof MappingNode mapping) {
       if (spring != null && depth > 0 && mapping.getValue().isEmpty()) {
-        entries.add(line, path, "");
+        entries.add(line, entries.below(line, path, "{}"), ""); // the starter knows what it means
       }
       for (NodeTuple member : members(mapping, depth)) {
         int at = line(member.getKeyNode().getStartMark());

@@ -97,7 +97,7 @@ final class FormatsTest {
           (ConfigurationFile.Read) read(SpringFolder.formatOf(name), files.getOrDefault(name, "")));
     }
     assertEquals(
-        List.of("1 @prod/a=2", "1 a/0=1", "2 map=", "1 @prod/#1/a=3"), shown(folder.finish()));
+        List.of("1 @prod/a=2", "1 a/0=1", "2 map/{}=", "1 @prod/#1/a=3"), shown(folder.finish()));
   }
 
   @ParameterizedTest

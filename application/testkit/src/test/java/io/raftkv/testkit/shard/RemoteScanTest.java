@@ -8,10 +8,37 @@ import io.raftkv.application.api.kv.PageQuery;
 import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.shard.ShardedStores;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A node that lacks a shard fetches a large page in pieces. */
 final class RemoteScanTest extends ShardsTestCase {
+  @Test
+  void manyKeysOfOneShardCostOneRead() throws InterruptedException {
+    split();
+    put(store(), "m/1500", "v");
+    AtomicInteger requests = new AtomicInteger();
+    try (InMemoryGroups remote =
+        new InMemoryGroups(
+            groups,
+            network ->
+                (address, request, deadline) -> {
+                  requests.incrementAndGet();
+                  return network.send(address, request, deadline);
+                })) {
+      List<KeyRange> keys =
+          IntStream.range(1_000, 3_000).mapToObj(i -> KeyRange.of(Key.of("m/" + i))).toList();
+      PageQuery query = new PageQuery(keys, 0, false, 9, 1 << 20, ReadConsistency.LINEARIZABLE);
+      PageReply reply = new ShardedStores(remote).forCaller(ANYBODY).scan(query).join();
+      assertEquals(1, assertInstanceOf(PageReply.Page.class, reply).entries().size());
+      assertTrue(requests.get() < 10, requests::toString);
+    }
+  }
+
   @Test
   void aPageOfTheLargestValuesHasTheRevisionOfItsKeys() throws InterruptedException {
     long shard = split();

@@ -391,7 +391,10 @@ final class ConsoleEditorIT {
     assertEquals(
         List.of("1", "2", "mine"),
         List.of(user.value("pair/a"), user.value("pair/b"), user.value("pair/c")));
-    assertFalse(user.call("GET", "/keys?prefix=pair/c&values=true", "").text().contains("ttl"));
+    assertTrue(
+        user.call("GET", "/keys?prefix=pair/c&values=true", "")
+            .text()
+            .contains("\"ttl_seconds\":null"));
     assertEquals(200, user.call("DELETE", "/keys?prefix=pair/", "").status());
   }
 

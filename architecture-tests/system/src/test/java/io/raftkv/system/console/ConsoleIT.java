@@ -389,7 +389,7 @@ final class ConsoleIT {
         user.call(
             "POST",
             "/cluster/leadership/transfer",
-            "{\"node_id\":\"" + NAMES.get(NODES.indexOf(next)) + "\"}");
+            "{\"target_node_id\":\"" + NAMES.get(NODES.indexOf(next)) + "\"}");
     assertEquals(200, reply.status(), reply.text());
   }
 

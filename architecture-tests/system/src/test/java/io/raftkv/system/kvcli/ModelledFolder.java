@@ -90,7 +90,7 @@ final class ModelledFolder {
   void step(Author next) throws IOException, InterruptedException {
     author = next;
     String message = name + "command " + ++commands + " ü";
-    String time = call("GET", "/time", "").path("time").asText();
+
     int kind = keys.isEmpty() ? 0 : random.nextInt(16);
     switch (kind) {
       case 0, 1 -> importFile(message, kind == 1);
@@ -112,7 +112,7 @@ final class ModelledFolder {
       case 9, 10 -> revert(message);
       default -> undo(message);
     }
-    note(kind >= 5 && kind <= 8 ? "" : message, kind > 10, time);
+    note(kind >= 5 && kind <= 8 ? "" : message, kind > 10);
     lock.overwrite();
     lock.check();
   }
@@ -190,6 +190,7 @@ final class ModelledFolder {
       assertTrue(ran.output.contains("it belongs to a lease"), ran.output);
       count("import that a lease refuses", true);
     } else if (!ran.wasKilled && !ran.hasNoRoom()) {
+      assertEquals(0, ran.code, ran.output);
       keys.forEach(
           (key, state) -> {
             if (!deletes || hasLease(state)) {
@@ -277,7 +278,8 @@ final class ModelledFolder {
     // A created key stays if it may be the new name of a key that stays away.
     for (String line : ran.output.lines().filter(each -> each.contains("the new name")).toList()) {
       String key = line.split("[ :]+", -1)[1];
-      assertTrue(left.stream().anyMatch(old -> !keys.containsKey(old)), line);
+      Effect lost = new Effect(keys.getOrDefault(key, ""), "");
+      assertTrue(left.stream().map(net::get).anyMatch(lost::equals), ran.output);
       expected.put(key, keys.get(key));
       left.add(key);
     }
@@ -300,7 +302,7 @@ final class ModelledFolder {
   }
 
   /** Notes what the command has done. The list must have exactly one row for that. */
-  private void note(String message, boolean isUndo, String time) throws IOException {
+  private void note(String message, boolean isUndo) throws IOException {
     Map<String, String> before = keys;
     Map<String, String> now = read();
     Map<String, Effect> effects = effectsUpTo(now);
@@ -313,7 +315,8 @@ final class ModelledFolder {
       assertEquals(author.name, row.path("author").asText(), message);
       assertEquals(
           effects.size(), row.path("written").asInt() + row.path("deleted").asInt(), message);
-      done.add(new Done(row.path("id").asText(), effects, isUndo, before, time));
+      done.add(
+          new Done(row.path("id").asText(), effects, isUndo, before, row.path("before").asText()));
       count("change in steps", row.path("steps").asInt() > 1);
     }
   }
@@ -359,7 +362,7 @@ final class ModelledFolder {
                       entry.path("value").asText()
                           + (entry.hasNonNull("lease")
                               ? LEASE
-                              : entry.hasNonNull("ttl") ? TTL : "")));
+                              : entry.hasNonNull("ttl_seconds") ? TTL : "")));
       cursor = page.path("next_cursor").asText();
     } while (!cursor.isEmpty());
     return all;

@@ -26,15 +26,19 @@ final class ModelledLock {
 
   /** Lets a new client take the lock. If the lock is taken, its holder releases it instead. */
   void turn() throws IOException {
-    JsonNode reply = server.call("POST", "/locks/" + name, "{'ttl':'1h','value':'holder'}");
-    if (reply.has("token")) {
+    String lease = holder();
+    if (lease.isEmpty()) {
+      JsonNode reply = server.call("POST", "/locks/" + name, "{'ttl':'1h','value':'holder'}");
+      assertTrue(reply.has("token"), reply::toString);
       holders.add(reply);
-    } else if (reply.path("code").asText().equals("lock_taken")) {
-      String lease = holders.getLast().path("lease").asText();
-      assertEquals(
-          "",
-          server.call("DELETE", "/locks/" + name + "?lease=" + lease, "").path("code").asText());
+    } else {
+      JsonNode reply = server.call("DELETE", "/locks/" + name + "?lease=" + lease, "");
+      assertEquals("", reply.path("code").asText());
     }
+  }
+
+  private String holder() throws IOException {
+    return server.call("GET", "/locks/" + name, "").at("/holder/lease").asText();
   }
 
   /**
@@ -51,7 +55,7 @@ final class ModelledLock {
 
   /** Checks that only the last holder's token passes, and only while the lock's queue names it. */
   void check() throws IOException {
-    String lease = server.call("GET", "/locks/" + name, "").at("/holder/lease").asText();
+    String lease = holder();
     for (JsonNode holder : holders) {
       assertEquals(holder.path("lease").asText().equals(lease), passes(holder), holder::toString);
     }

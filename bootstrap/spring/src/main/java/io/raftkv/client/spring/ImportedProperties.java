@@ -3,6 +3,9 @@ package io.raftkv.client.spring;
 import io.raftkv.client.Entry;
 import io.raftkv.client.RaftKvClient;
 import io.raftkv.client.RangeQuery;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,10 +18,13 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.cloud.CloudPlatform;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.Profiles;
 import org.springframework.core.env.PropertySource;
+import org.springframework.core.io.ByteArrayResource;
+import org.springframework.core.io.Resource;
 
 /** The properties of one document of an imported prefix, at one moment. */
 final class ImportedProperties extends MapPropertySource {
@@ -31,6 +37,7 @@ final class ImportedProperties extends MapPropertySource {
 
   private static final Pattern BRACKETS_OR_SLASH =
       Pattern.compile("(\\[[^\\[\\]]*+\\])|/([0-9]++)(?=/|$)|/(?=\\[)|(/)");
+  private static final String EMPTY_MAP = "/{}";
   private static final String CONDITIONS = "spring.config.activate";
 
   private final PrefixImport.Prefix prefix;
@@ -96,6 +103,12 @@ final class ImportedProperties extends MapPropertySource {
   }
 
   private void add(String key, String value) {
+    if (key.endsWith(EMPTY_MAP)) {
+      if (keepsEmptyMaps()) {
+        add(key.substring(0, key.length() - EMPTY_MAP.length()), "");
+      }
+      return;
+    }
     dotted.put(key.replace('/', '.'), value);
     String name = nameOf(key);
     if (!name.endsWith("[]")) {
@@ -105,6 +118,19 @@ final class ImportedProperties extends MapPropertySource {
     String[] elements = value.split(",", -1);
     for (int i = 0; i < elements.length; i++) {
       source.put(name.substring(0, name.length() - 1) + i + "]", elements[i].stripLeading());
+    }
+  }
+
+  /**
+   * Returns whether this Spring gives {@code map: {}} a property. Older ones could not bind that.
+   */
+  private static boolean keepsEmptyMaps() {
+    try {
+      Resource file = new ByteArrayResource("map: {}".getBytes(StandardCharsets.UTF_8));
+      return new YamlPropertySourceLoader()
+          .load("probe", file).stream().anyMatch(each -> each.containsProperty("map"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

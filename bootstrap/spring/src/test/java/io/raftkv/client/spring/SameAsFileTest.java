@@ -47,7 +47,6 @@ final class SameAsFileTest {
           "\"a: b\"",
           "2027-01-05",
           "12:30",
-          "{}",
           "a/b",
           "7");
   private static final List<String> NAMES =
@@ -85,7 +84,9 @@ final class SameAsFileTest {
                   "spring:\n  config:\n    activate:\n      on-profile: ")));
       text.append(any(random, CONDITIONS)).append('\n');
     }
-    text.append("shop:\n  colour: ").append(any(random, SCALARS)).append('\n');
+    text.append("shop:\n  colour: ")
+        .append(random.nextInt(5) == 0 ? "{}" : any(random, SCALARS))
+        .append('\n');
     if (random.nextBoolean()) {
       int admins = random.nextInt(12);
       text.append(admins == 0 ? "  admins: []\n" : "  admins:\n");
@@ -105,7 +106,7 @@ final class SameAsFileTest {
                               List.of("\n", "\n      tags: [x, 01]\n", "\n      tags: []\n"))));
     }
     List<String> names = someNames(random);
-    text.append(names.isEmpty() ? "" : "  roles:\n");
+    text.append(names.isEmpty() ? any(random, List.of("", "  roles: {}\n")) : "  roles:\n");
     names.forEach(
         name ->
             text.append("    ")

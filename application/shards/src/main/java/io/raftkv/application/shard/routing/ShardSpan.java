@@ -48,7 +48,19 @@ public record ShardSpan(@Nullable Shard shard, List<KeyRange> ranges) {
       return List.of(new ShardSpan(null, ranges));
     }
     spans.sort(Comparator.comparing(span -> span.ranges.getFirst().from(), FIRST_TO_LAST));
-    return spans;
+    return joined(spans);
+  }
+
+  /** Joins the neighbours of one group, so that a thousand keys of a shard cost one read. */
+  private static List<ShardSpan> joined(List<ShardSpan> spans) {
+    List<ShardSpan> joined = new ArrayList<>();
+    for (ShardSpan span : spans) {
+      if (joined.isEmpty() || joined.getLast().group() != span.group()) {
+        joined.add(new ShardSpan(span.shard, new ArrayList<>()));
+      }
+      joined.getLast().ranges.addAll(span.ranges);
+    }
+    return joined;
   }
 
   /** Works as {@link #of}, with all ranges of one shard, or of none, in one span. */
