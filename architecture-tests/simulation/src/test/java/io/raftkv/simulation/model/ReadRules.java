@@ -8,6 +8,7 @@ import io.raftkv.application.api.kv.ReadFailure;
 import io.raftkv.application.api.kv.ReadReply;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.simulation.engine.RareEvent;
 import io.raftkv.simulation.engine.Simulator;
@@ -105,10 +106,10 @@ public final class ReadRules {
   private void check(Operation operation, PageQuery query, PageReply.Page page) {
     List<Key> keys =
         page.entries().stream().map(entry -> operation.user.toStore(entry.key())).toList();
-    KeyRange range = operation.user.toStore(query.ranges().getFirst());
+    KeyRanges ranges = KeyRanges.of(query.ranges().stream().map(operation.user::toStore).toList());
     simulator.check(
         List.copyOf(new TreeSet<>(keys)).equals(query.reverse() ? keys.reversed() : keys)
-            && keys.stream().allMatch(range::contains)
+            && keys.stream().allMatch(ranges::contains)
             && (page.hasMore() ? keys.size() == query.limit() : keys.size() <= query.limit()),
         () -> operation + " gets a malformed page: " + Descriptions.of(page));
     simulator.check(
@@ -119,11 +120,21 @@ public final class ReadRules {
     Map<Key, VersionedValue> seen = new HashMap<>();
     page.entries()
         .forEach(entry -> seen.put(operation.user.toStore(entry.key()), entry.versioned()));
+    KeyRange read = KeyRange.ALL;
     if (page.hasMore() && !keys.isEmpty()) {
-      range = query.reverse() ? range.from(keys.getLast(), true) : range.to(keys.getLast(), true);
+      read = query.reverse() ? read.from(keys.getLast(), true) : read.to(keys.getLast(), true);
     }
-    var _ =
-        statesOfParts(range, seen, operation.invoked, operation.invokedNanos, operation.toString());
+    for (KeyRange range : ranges.parts()) {
+      if (!range.and(read).isEmpty()) {
+        var _ =
+            statesOfParts(
+                range.and(read),
+                seen,
+                operation.invoked,
+                operation.invokedNanos,
+                operation.toString());
+      }
+    }
   }
 
   /**

@@ -264,7 +264,7 @@ final class ModelledFolder {
           String now = keys.getOrDefault(key, "");
           if (now.equals(effect.after) && !hasLease(now) && !hasLease(effect.before)) {
             expected.put(key, effect.before);
-          } else if (!now.equals(effect.before) && !effect.before.equals(effect.after)) {
+          } else if (!now.equals(effect.before) ) {
             left.add(key);
           }
         });
