@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures what the commands for many keys cost, through kvcli and through HTTP, on one node. Needs Linux.
+"""Measures what the commands for many keys cost, through kvcli and through HTTP, on one node. Needs GNU time.
 
 Prints the CPU time of the node and of kvcli, and the most resident memory of each. Each size runs on a warm node.
 """
@@ -94,12 +94,12 @@ class Trial:
         if self.by_kvcli:
             command = [f"{self.dist}/bin/kvcli", "--server", f"127.0.0.1:{self.node.port}", "--timeout", "60s", *words]
             environment = os.environ | {"XDG_STATE_HOME": self.work}
-            process = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, env=environment)
-            errors = process.stderr.read() if process.stderr else b""
-            _, status, usage = os.wait4(process.pid, 0)
-            if status:
-                raise RuntimeError(errors)
-            self.client = (usage.ru_utime + usage.ru_stime, usage.ru_maxrss >> 10)
+            timed = ["time", "--format", "%U %S %M", *command]
+            ended = subprocess.run(timed, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, env=environment, text=True)
+            if ended.returncode:
+                raise RuntimeError(ended.stderr)
+            user, system, resident = ended.stderr.split()[-3:]
+            self.client = (float(user) + float(system), int(resident) >> 10)
         elif target is None:
             self.api.call("DELETE", f"/keys?prefix={words[-1]}")
         else:
@@ -131,7 +131,7 @@ class Trial:
             change = self.api.call("GET", f"/changes?by=change&limit=1&cursor={change['next_cursor']}")
         newest = change["changes"][0]["id"]
         with self.measured(name, self.count):
-            self.run(["undo", "--yes", "--change", newest], {"change": newest})
+            self.run(["undo", "--yes", "--change", newest], {"prefix": "", "change": newest})
 
     def revert(self, name: str, revision: int) -> None:
         with self.measured(name, self.count):

@@ -24,7 +24,7 @@ public final class SpringFolder {
   private static final List<String> ENDINGS = List.of("yaml", "yml", "properties");
 
   private static final Pattern NAME =
-      Pattern.compile("application(?:-(.+))?\\.(yaml|yml|properties)");
+      Pattern.compile("(?:config/)?application(?:-(.+))?\\.(yaml|yml|properties)");
   private static final Pattern DOCUMENT =
       Pattern.compile("#([1-9][0-9]{0,8})/(.+)", Pattern.DOTALL);
 
@@ -36,13 +36,17 @@ public final class SpringFolder {
   /** Creates a folder without files. */
   public SpringFolder() {}
 
-  /** Returns those of a folder's names that Spring reads, in the order in which to add them. */
+  /**
+   * Returns the names that Spring reads, in the order in which to add them. Those in {@code
+   * config/} override the others.
+   */
   public static List<String> filesAmong(Collection<String> names) {
     return names.stream()
         .filter(NAME.asMatchPredicate())
         .sorted(
-            Comparator.comparingInt(
-                    (String name) -> ENDINGS.indexOf(name.substring(name.lastIndexOf('.') + 1)))
+            Comparator.comparing((String name) -> name.startsWith("config/"))
+                .thenComparingInt(
+                    name -> ENDINGS.indexOf(name.substring(name.lastIndexOf('.') + 1)))
                 .thenComparing(name -> name))
         .toList();
   }

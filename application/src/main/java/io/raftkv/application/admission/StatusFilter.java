@@ -67,6 +67,13 @@ public final class StatusFilter {
   }
 
   /**
+   * Returns the memory that counts against a shard's quota although it lies outside of the shard.
+   */
+  public long bytesOutside(Shard shard) {
+    return access.bytesOutside(shard.range());
+  }
+
+  /**
    * Returns the statistics. The revision is unknown until the node has caught up after its start. A
    * tenant's revision is unknown, and its keys are 0, while nobody can read them.
    */

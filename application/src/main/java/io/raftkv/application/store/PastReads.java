@@ -182,7 +182,7 @@ record PastReads(
         revision,
         published,
         keys -> PageScan.read(keys, query, revision, published),
-        past -> PageScan.read(past, query, revision, published));
+        past -> PageScan.read(past.expecting(query.limit()), query, revision, published));
   }
 
   private <R> CompletableFuture<R> read(

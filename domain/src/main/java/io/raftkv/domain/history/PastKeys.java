@@ -10,9 +10,12 @@ import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.ownership.TransferJournal;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -31,16 +34,28 @@ public final class PastKeys implements KeyReader {
 
   private static final long WEIGHT_MAX = 2 << 20;
 
+  /** The usual weight of a key, and the most keys that a scan reads ahead. */
+  private static final int KEY_WEIGHT = 128;
+
+  private static final int AHEAD_KEYS_MAX = 10_000;
+
   private final ChangeHistory history;
   private final HistoryReader reader;
   private final KeySpace keys;
   private final TransferJournal transfers;
+  private int expectedKeys;
 
   public PastKeys(ChangeHistory history, KeySpace keys, TransferJournal transfers) {
     this.history = history;
     this.reader = new HistoryReader(history, keys);
     this.keys = keys;
     this.transfers = transfers;
+  }
+
+  /** Says how many keys the next scan will probably take, and returns this object. */
+  public PastKeys expecting(int count) {
+    expectedKeys = count > AHEAD_KEYS_MAX ? 0 : count;
+    return this;
   }
 
   public HistoryReader reader() {
@@ -114,30 +129,70 @@ public final class PastKeys implements KeyReader {
   /** Works as {@link KeySpace#scan}, for keys that the group served at the revision. */
   @Override
   public void scan(KeyRange range, long revision, boolean reverse, Predicate<KeyEntry> visitor) {
+    Map<Candidate, VersionedValue> ahead = new IdentityHashMap<>();
     visit(
         range,
         revision,
         reverse,
+        window -> readAhead(window, ahead),
         found -> {
-          VersionedValue version =
-              found.current == null ? replacedBy(found.next, revision) : found.current;
+          VersionedValue known = found.current == null ? ahead.remove(found) : found.current;
+          VersionedValue version = known == null ? replacedBy(found.next, revision) : known;
           return version == null || visitor.test(new KeyEntry(found.next.key(), version));
         });
+  }
+
+  /**
+   * Reads the versions of the expected keys in the order of the history. Neighbouring keys may have
+   * been written at any times, so that each would otherwise cost the decoding of a block.
+   */
+  private void readAhead(Window window, Map<Candidate, VersionedValue> ahead) {
+    List<Candidate> wanted =
+        window.found.values().stream()
+            .filter(found -> found.next.existed())
+            .limit(expectedKeys)
+            .toList();
+    expectedKeys -= wanted.size();
+    long room = WEIGHT_MAX;
+    for (Candidate found :
+        wanted.stream()
+            .filter(each -> each.current == null)
+            .sorted(Comparator.comparingLong(each -> each.next.position()))
+            .toList()) {
+      try {
+        long position = found.next.position();
+        HistoryRecord piece = room > 0 ? reader.at(position) : null;
+        VersionedValue version = piece == null ? null : piece.changeAt(position).before();
+        if (version != null) {
+          ahead.put(found, version);
+          room -= version.value().size();
+        }
+      } catch (DamagedHistoryException _) {
+        return; // the scan deals with that, if it gets so far
+      }
+    }
   }
 
   /** Returns the number of keys that the range had at the revision. Reads only the index. */
   @Override
   public long count(KeyRange range, long revision) {
     long[] count = new long[1];
-    visit(range, revision, false, _ -> ++count[0] > 0);
+    visit(range, revision, false, _ -> {}, _ -> ++count[0] > 0);
     return count[0];
   }
 
-  private void visit(KeyRange range, long revision, boolean reverse, Predicate<Candidate> visitor) {
+  private void visit(
+      KeyRange range,
+      long revision,
+      boolean reverse,
+      Consumer<Window> prepare,
+      Predicate<Candidate> visitor) {
     long position = reader.positionAfter(revision);
     KeyRange rest = range;
-    for (long weight = FIRST_WEIGHT; !rest.isEmpty(); weight = Math.min(2 * weight, WEIGHT_MAX)) {
+    long first = Math.max(FIRST_WEIGHT, (long) KEY_WEIGHT * expectedKeys);
+    for (long weight = first; !rest.isEmpty(); weight = Math.min(2 * weight, WEIGHT_MAX)) {
       Window window = collect(rest, position, reverse, weight);
+      prepare.accept(window);
       for (Candidate found : window.found.values()) {
         if (found.next.existed() && !visitor.test(found)) {
           return;

@@ -22,6 +22,7 @@ import io.raftkv.domain.history.EarlyEnd;
 import io.raftkv.domain.history.HistoryPart;
 import io.raftkv.domain.history.HistoryRepair;
 import io.raftkv.domain.history.Mark;
+import io.raftkv.domain.history.PastKeys;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
@@ -114,6 +115,9 @@ final class BlockHistoryTest {
   }
 
   private static List<Object> scan(KeyReader keys, KeyRange range, long revision, boolean reverse) {
+    if (keys instanceof PastKeys past) {
+      var _ = past.expecting((int) revision % 40);
+    }
     List<Object> found = new ArrayList<>(List.of(keys.count(range, revision)));
     keys.scan(
         range,

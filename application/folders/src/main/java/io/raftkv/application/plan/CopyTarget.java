@@ -24,6 +24,7 @@ public final class CopyTarget implements Target {
   private @Nullable Key last; // of the old names
   private boolean hasKeys;
   private boolean hasMore;
+  private boolean isPartlyReadable;
 
   /** Creates the target. With {@code moves}, each old name goes in the step of its new one. */
   public CopyTarget(Cursor cursor, byte[] from, byte[] to, boolean moves) {
@@ -43,6 +44,7 @@ public final class CopyTarget implements Target {
     if (overlaps()) {
       return CompletableFuture.completedFuture(List.of());
     }
+    isPartlyReadable = !rules.limits().readable().covers(KeyRange.prefix(from));
     KeyRange rest = last == null ? KeyRange.prefix(from) : KeyRange.prefix(from).from(last, false);
     return reads
         .scan(Reads.query(List.of(rest), 0))
@@ -117,6 +119,11 @@ public final class CopyTarget implements Target {
   @Override
   public Mode mode() {
     return Mode.ALL_KEYS;
+  }
+
+  @Override
+  public boolean isPartlyReadable() {
+    return isPartlyReadable;
   }
 
   @Override

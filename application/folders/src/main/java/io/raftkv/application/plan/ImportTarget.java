@@ -15,8 +15,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ImportTarget implements Target {
   private static final int SCANNED_KEYS_MAX = 2 * Steps.ATOMIC_KEYS_MAX;
+  private static final Pattern INDEX = Pattern.compile("/(0|[1-9][0-9]*)(?=/|\\z)|\\[[0-9]+\\]");
 
   private final byte[] prefix;
   private final Options options;
@@ -81,7 +85,7 @@ public final class ImportTarget implements Target {
     return (options.deletes || !lists.isEmpty()) && last != null && entries.floorKey(last) != null;
   }
 
-  /** Returns whether keys that should go may stay, since the caller cannot see them. */
+  @Override
   public boolean isPartlyReadable() {
     return isPartlyReadable;
   }
@@ -132,6 +136,10 @@ public final class ImportTarget implements Target {
   }
 
   private List<Difference> merge(PageReply.Page present, WriteLimits limits) {
+    Set<Key> starts =
+        Stream.concat(lists.stream(), listsOfEntries())
+            .map(KeyRange::from)
+            .collect(Collectors.toSet());
     hasMore = present.hasMore() || entriesGoOn;
     if (hasMore) {
       Key end = present.hasMore() ? present.entries().getLast().key() : entries.lastKey();
@@ -141,7 +149,13 @@ public final class ImportTarget implements Target {
       last = end;
     }
     NavigableMap<Key, Difference> found = new TreeMap<>();
-    present.entries().forEach(stored -> found.put(stored.key(), surplus(stored)));
+    present.entries().stream()
+        .filter(
+            stored ->
+                options.deletes
+                    || entries.containsKey(stored.key())
+                    || isElement(stored.key(), starts))
+        .forEach(stored -> found.put(stored.key(), surplus(stored)));
     for (Entry entry : entries.values()) {
       Value value = entry.value();
       if (value != null) {
@@ -151,6 +165,17 @@ public final class ImportTarget implements Target {
       }
     }
     return List.copyOf(found.values());
+  }
+
+  /** Returns whether the key belongs to an element of a list, unlike {@code hosts/10.0.0.1}. */
+  private static boolean isElement(Key key, Set<Key> firstElements) {
+    String name = new String(key.toByteArray(), StandardCharsets.ISO_8859_1);
+    return INDEX
+        .matcher(name)
+        .results()
+        .map(index -> name.substring(0, index.start() + 1) + "0")
+        .anyMatch(
+            first -> firstElements.contains(Key.wrap(first.getBytes(StandardCharsets.ISO_8859_1))));
   }
 
   private Difference surplus(KeyEntry stored) {

@@ -35,6 +35,11 @@ public interface Target {
     return true;
   }
 
+  /** Returns whether the job may have keys that the caller cannot see. */
+  default boolean isPartlyReadable() {
+    return false;
+  }
+
   /** Returns whether further pages follow. */
   boolean hasMore();
 

@@ -1,10 +1,13 @@
 package io.raftkv.application.undo;
 
+import io.raftkv.application.api.kv.PageQuery;
 import io.raftkv.application.api.kv.PageReply;
+import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.plan.Cursor;
 import io.raftkv.application.plan.Difference;
 import io.raftkv.application.plan.KeyRules;
 import io.raftkv.application.plan.Reads;
+import io.raftkv.application.plan.Steps;
 import io.raftkv.application.plan.Target;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
@@ -22,10 +25,15 @@ import org.jspecify.annotations.Nullable;
  * of the present. Its work is bounded, so it can be empty although more differences follow.
  */
 public final class Diff implements Target {
+  /** The most keys of a page that is divided into steps. Larger pages decode fewer blocks twice. */
+  private static final int PLAN_KEYS_MAX = 4_000;
+
   private final KeyRange range;
   private final long revision;
   private final long atMillis;
   private final boolean keepsCreated;
+  private int keysMax = Reads.KEYS_MAX;
+  private int bytesMax = Reads.BYTES_MAX;
   private @Nullable Key last; // of the previous page, and then of this one
 
   /**
@@ -42,15 +50,26 @@ public final class Diff implements Target {
     this.keepsCreated = keepsCreated;
   }
 
+  /** Allows a page that is larger than one step, and returns this object. */
+  public Diff inSeveralSteps() {
+    keysMax = PLAN_KEYS_MAX;
+    bytesMax = Steps.ATOMIC_BYTES_MAX;
+    return this;
+  }
+
+  private PageQuery query(KeyRange keys, long at) {
+    return new PageQuery(List.of(keys), at, false, keysMax, bytesMax, ReadConsistency.LINEARIZABLE);
+  }
+
   @Override
   public CompletableFuture<List<List<Difference>>> compare(Reads reads, KeyRules rules) {
     return reads
-        .scan(Reads.query(List.of(range), revision).at(atMillis).withRetained(true))
+        .scan(query(range, revision).at(atMillis).withRetained(true))
         .thenCompose(
             old -> {
               KeyRange covered =
                   old.hasMore() ? range.to(old.entries().getLast().key(), true) : range;
-              return reads.scan(Reads.query(List.of(covered), 0)).thenApply(now -> merge(old, now));
+              return reads.scan(query(covered, 0)).thenApply(now -> merge(old, now));
             })
         .thenCompose(found -> rules.apply(found, KeyRules.Job.FOLDER))
         .thenApply(all -> all.stream().map(List::of).toList());
@@ -71,7 +90,7 @@ public final class Diff implements Target {
       VersionedValue now = take(nows, key);
       if (differ(old, now)) {
         bytes += key.size() + Difference.sizeOf(old);
-        if (found.size() == Reads.KEYS_MAX || (bytes > Reads.BYTES_MAX && !found.isEmpty())) {
+        if (found.size() == keysMax || (bytes > bytesMax && !found.isEmpty())) {
           return found;
         }
         found.add(Difference.of(key, old, now));

@@ -94,10 +94,6 @@ public final class Survey {
     return mayHaveDeleted() || expired > 0;
   }
 
-  boolean hasOneDeletion() {
-    return deleted == 1 && isWhole;
-  }
-
   /** Returns a revision that is at most the lowest of the changes. */
   long firstRevision() {
     return isWhole ? firstRevision : 0;

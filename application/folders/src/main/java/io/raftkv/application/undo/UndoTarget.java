@@ -8,7 +8,6 @@ import io.raftkv.application.plan.Obstacle;
 import io.raftkv.application.plan.PlanRefusal;
 import io.raftkv.application.plan.Reads;
 import io.raftkv.application.plan.Target;
-import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.mvcc.VersionedValue;
@@ -37,7 +36,7 @@ public final class UndoTarget implements Target {
   private final ChangeDiff diff;
   private final Set<Long> lost = new TreeSet<>(); // the signatures of the noted keys
   private Pass pass;
-  private boolean hasOneDeletion;
+
   private boolean hasDeletedOutside;
   private long keysOutside;
   private @Nullable PlanRefusal refusal;
@@ -55,7 +54,7 @@ public final class UndoTarget implements Target {
     boolean isRestoring = from.flag();
     boolean isRemoving = from.flag();
     pass = isRestoring ? Pass.RESTORED : isRemoving ? Pass.REMOVED : Pass.ALL;
-    hasOneDeletion = from.flag();
+
     hasDeletedOutside = from.flag();
     for (int left = from.count(); left > 0; left--) {
       lost.add(from.number());
@@ -85,7 +84,7 @@ public final class UndoTarget implements Target {
       return CompletableFuture.completedFuture(null);
     }
     pass = inside.mayHaveWritten() && inside.mayHaveDeleted() ? Pass.RESTORED : Pass.ALL;
-    hasOneDeletion = inside.hasOneDeletion();
+
     if (inside.keys() > 0 && !inside.unknown().isEmpty()) {
       refusal =
           new PlanRefusal(
@@ -110,7 +109,7 @@ public final class UndoTarget implements Target {
       VersionedValue now = each.now();
       if (wanted != null && pass != Pass.REMOVED) {
         if (pass == Pass.RESTORED && now == null && !each.isWrite() && lost.size() < NOTED_MAX) {
-          lost.add(signature(each.key(), wanted));
+          lost.add(signature(wanted));
         }
         selected.add(each);
       } else if (wanted == null && pass != Pass.RESTORED) {
@@ -118,7 +117,7 @@ public final class UndoTarget implements Target {
             each.isWrite()
                 && now != null
                 && !lost.isEmpty()
-                && (lost.size() >= NOTED_MAX || lost.contains(signature(each.key(), now)));
+                && (lost.size() >= NOTED_MAX || lost.contains(signature(now)));
         selected.add(mayBeOnlyCopy ? each.skipped(Obstacle.ONLY_COPY) : each);
       }
       if (wanted == null && each.isWrite() && hasDeletedOutside && refusal == null) {
@@ -135,11 +134,9 @@ public final class UndoTarget implements Target {
     return refusal == null ? selected.stream().map(List::of).toList() : List.of();
   }
 
-  /** Returns a hash of what a rename keeps. That of a folder also keeps the key's last name. */
-  private long signature(Key key, VersionedValue version) {
-    String name = key.utf8();
-    String lastName = hasOneDeletion ? "" : name.substring(name.lastIndexOf('/') + 1);
-    return Objects.hash(version.value(), version.deadlineMillis(), version.lease(), lastName);
+  /** Returns a hash of what a rename keeps. */
+  private static long signature(VersionedValue version) {
+    return Objects.hash(version.value(), version.deadlineMillis(), version.lease());
   }
 
   @Override
@@ -155,7 +152,7 @@ public final class UndoTarget implements Target {
   @Override
   public void save(Cursor next) {
     next.add(pass == Pass.RESTORED).add(pass == Pass.REMOVED);
-    next.add(hasOneDeletion).add(hasDeletedOutside).add(lost.size());
+    next.add(hasDeletedOutside).add(lost.size());
     lost.forEach(next::add);
     diff.save(next);
   }

@@ -123,7 +123,7 @@ public interface Shards {
    * @param range null for the first group, which has all keys that no shard has
    * @param stage null for the first group
    * @param sinceMillis when the stage began, in milliseconds since the epoch
-   * @param memoryBytes what the keys take in memory
+   * @param memoryBytes what the keys take in memory; with a quota, also the remembered requests
    * @param revision the group's revision, or {@link StoreStatistics#UNKNOWN_REVISION}
    * @param leader the node that leads the group; null while none is known
    * @param nodes the nodes that have the keys, or are to have them, in ascending order

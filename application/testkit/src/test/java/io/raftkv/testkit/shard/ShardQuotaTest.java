@@ -8,8 +8,10 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.application.problem.Problems;
+import io.raftkv.application.shard.routing.ShardedStatistics;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.shard.ShardCommand;
@@ -42,6 +44,19 @@ final class ShardQuotaTest extends ShardsTestCase {
     groups.first().store().limit(3_000);
     groups.shardClient().stats().tick();
     assertRefused(Refusal.STORE_FULL);
+  }
+
+  @Test
+  void theSizeOfAShardWithAQuotaIsWhatTheQuotaCounts() throws InterruptedException {
+    long shard = split(range("m", "n"));
+    var _ =
+        step(new ShardCommand.KeepTogether(new ShardEntry.NoSplitRange(range("m", "n"), 1 << 20)));
+    var _ = store().batch(List.of(write("m")), new RequestId("client", 1)).join();
+    var group = Objects.requireNonNull(groups.of(shard));
+    assertEquals(
+        group.store().statistics().memoryBytes(),
+        ShardedStatistics.sizeBytes(groups, shard, group));
+    assertTrue(ShardedStatistics.sizeBytes(groups, shard, group) > group.stateMachine().bytes());
   }
 
   @Test

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ModelledFolder {
   private static final JsonMapper JSON = new JsonMapper();
-  private static final int LARGE_KEYS = 1_300;
+  private static final int LARGE_KEYS = 1_001;
 
   private static final String LEASE = " with a lease";
   private static final String TTL = " for an hour";
@@ -171,7 +171,7 @@ final class ModelledFolder {
   private void importFile(String message, boolean deletes)
       throws IOException, InterruptedException {
     Map<String, String> wanted = new TreeMap<>();
-    int count = random.nextBoolean() ? LARGE_KEYS : 2 + random.nextInt(6);
+    int count = random.nextBoolean() ? LARGE_KEYS + commands % 3 * 200 : 2 + random.nextInt(6);
     for (int i = 0; i < count; i++) {
       wanted.put(
           name + "x/" + (i % 2 == 0 ? "a" : "z") + i,
@@ -264,7 +264,7 @@ final class ModelledFolder {
           String now = keys.getOrDefault(key, "");
           if (now.equals(effect.after) && !hasLease(now) && !hasLease(effect.before)) {
             expected.put(key, effect.before);
-          } else if (!now.equals(effect.before) ) {
+          } else if (!now.equals(effect.before)) {
             left.add(key);
           }
         });

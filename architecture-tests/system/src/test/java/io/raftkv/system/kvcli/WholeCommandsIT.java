@@ -39,8 +39,8 @@ final class WholeCommandsIT {
   private static final int AUTHORS = 3;
   private static final int ROUNDS = 24;
 
-  /** The room of the last folder, which holds one large import but not two. */
-  private static final String QUOTA = "256KiB";
+  /** The room of the last folder, which holds only some of the large imports. */
+  private static final String QUOTA = "160KiB";
 
   private static final String PASSWORD = "harbour-lantern";
   private static final JsonMapper JSON = new JsonMapper();

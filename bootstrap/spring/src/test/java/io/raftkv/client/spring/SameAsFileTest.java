@@ -165,7 +165,8 @@ final class SameAsFileTest {
         RaftKvClient client = store.clientBuilder().build()) {
       for (int seed = 0; seed < 10; seed++) {
         Random random = new Random(seed);
-        Path files = Files.createDirectory(directory.resolve("seed" + seed));
+        Path files = directory.resolve("seed" + seed);
+        Files.createDirectories(files.resolve("config"));
         SpringFolder folder = new SpringFolder();
         for (String name :
             SpringFolder.filesAmong(
@@ -174,7 +175,9 @@ final class SameAsFileTest {
                     "application.properties",
                     "application-prod.yml",
                     "application-prod.properties",
-                    "application-test.yml"))) {
+                    "application-test.yml",
+                    "config/application.yml",
+                    "config/application-prod.yml"))) {
           Path file =
               Files.writeString(
                   files.resolve(name),
@@ -195,7 +198,9 @@ final class SameAsFileTest {
                         prefix + new String(each.key(), UTF_8), new String(each.value(), UTF_8)));
         for (String profiles : List.of("", "prod", "prod,test", "test,prod")) {
           assertEquals(
-              bind(profiles, "--spring.config.location=file:" + files + "/"),
+              bind(
+                  profiles,
+                  "--spring.config.location=file:%1$s/;file:%1$s/config/".formatted(files)),
               bind(
                   profiles,
                   "--spring.config.import=raftkv:" + prefix,

@@ -110,7 +110,11 @@ final class CallerLimits {
       if (shard != null && map.quotaOf(shard) > 0 && !keys.isEmpty()) {
         quotas.add(
             new Quota(
-                nameOfQuota(shard), map.quotaOf(shard), view.memoryBytes(), keys, ALL_VALUES));
+                nameOfQuota(shard),
+                map.quotaOf(shard),
+                view.memoryBytes() + caller.statusFilter().bytesOutside(shard),
+                keys,
+                ALL_VALUES));
       }
     }
     List<Shards.Host> hosts = map.live().isEmpty() ? List.of() : useCases.shards().hosts();
@@ -143,6 +147,7 @@ final class CallerLimits {
         hosts.stream()
             .filter(host -> host.id().equals(node.id()))
             .mapToLong(Shards.Host::memoryBytes)
+            .map(keys -> Math.max(keys, condition == null ? 0 : condition.sizeBytes()))
             .findFirst()
             .orElse(own.memoryBytes()),
         KeyRanges.of(

@@ -104,7 +104,7 @@ record PlanRequest(HttpCall call, JsonNode body) {
       DiffRoute.requireOneShard(call, range, "give a time");
     }
     boolean keepsCreated = flag("keep_created");
-    return from -> new Diff(from, range, revision, since, keepsCreated);
+    return from -> new Diff(from, range, revision, since, keepsCreated).inSeveralSteps();
   }
 
   private Function<Cursor, Target> imported(byte[] prefix) {

@@ -162,9 +162,9 @@ record PlanRoute(UseCases useCases) {
     }
     json.writeEndObject();
     json.writeNumberField("steps", page.steps());
-    if (page.target() instanceof ImportTarget imported) {
+    json.writeBooleanField("partly_readable", page.target().isPartlyReadable());
+    if (page.target() instanceof ImportTarget) {
       json.writeStringField("state", page.totals().state());
-      json.writeBooleanField("partly_readable", imported.isPartlyReadable());
     }
     if (page.refusal() instanceof PlanRefusal(String code, String message)) {
       json.writeObjectFieldStart("refusal");

@@ -233,7 +233,7 @@ final class PlanRouteTest extends HttpTestCase {
     assertEquals(0, json(post("/revert", early.steps().getFirst())).path("reverted").asInt());
     Plan plan = plan(undo + "'prefix':''");
     assertEquals(
-        List.of("skip old/a changed", "create old/b", "skip new/a only_copy", "delete new/b"),
+        List.of("skip old/a changed", "create old/b", "skip new/a only_copy", "skip new/b only_copy"),
         plan.lines());
     write(plan);
     assertEquals(Map.of("old/a", "taken", "old/b", "1", "new/a", "1"), keys());
@@ -315,6 +315,26 @@ final class PlanRouteTest extends HttpTestCase {
     server.live.store().limit(server.live.machine().bytes() + 10_000);
     assertEquals("store_full", plan(entries(500, "y".repeat(200))).refusal());
     write(plan(entries(500, "y".repeat(100))));
+  }
+
+  @Test
+  void aKeyThatOnlyBeginsLikeAnElementIsNoPartOfAList() throws IOException {
+    for (String key : List.of("1", "1/port", "2fa", "10.0.0.1/port", "007")) {
+      put("/keys/hosts/" + key, "1");
+    }
+    assertEquals(
+        List.of("delete hosts/1", "delete hosts/1/port"),
+        plan("'prefix':'','entries':[{'key':'hosts','list':'/'}]").lines());
+  }
+
+  @Test
+  void anOnlyCopyStaysWhateverItsNewNameIs() throws IOException {
+    put("/keys/p1:a", "A");
+    put("/keys/p1:b", "B");
+    String rename = write(plan("'prefix':'p2:','copy_of':'p1:','rename':true"));
+    put("/keys/p1:a", "other");
+    write(plan("'prefix':'','change':'" + rename + "'"));
+    assertEquals(Map.of("p1:a", "other", "p1:b", "B", "p2:a", "A"), keys());
   }
 
   @Test

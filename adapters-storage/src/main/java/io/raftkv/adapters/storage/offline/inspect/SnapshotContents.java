@@ -10,6 +10,7 @@ import io.raftkv.domain.access.User;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.domain.key.LockKeys;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.lease.Lease;
 import io.raftkv.domain.mvcc.VersionedValue;
@@ -47,7 +48,7 @@ public record SnapshotContents(
   @FunctionalInterface
   public interface KeySink {
     /**
-     * Receives a key.
+     * Receives a key, unless it belongs to a lock.
      *
      * @param deadlineMillis the time when the key expires; {@link Command#NO_DEADLINE} means never
      * @param leaseMillis the time to live of the key's lease; 0 if the key has none
@@ -114,7 +115,8 @@ public record SnapshotContents(
     @Override
     protected void accept(Key key, VersionedValue versioned) {
       expiring += versioned.hasDeadline() ? 1 : 0;
-      if (ownedRanges.contains(key)) { // others are outdated copies of keys that have moved
+      // The keys outside of these ranges are outdated copies of keys that have moved.
+      if (ownedRanges.contains(key) && !LockKeys.isContender(key, versioned.lease())) {
         keys.key(
             key,
             versioned.value(),

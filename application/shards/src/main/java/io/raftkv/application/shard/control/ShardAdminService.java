@@ -141,7 +141,7 @@ public final class ShardAdminService implements Shards {
         shard.stage(),
         shard.sinceMillis(),
         own != null && isHere ? ShardedStatistics.servedKeys(own) : now.keys(),
-        own != null && isHere ? own.stateMachine().bytes() : now.bytes(),
+        own != null && isHere ? ShardedStatistics.sizeBytes(groups, shard.id(), own) : now.bytes(),
         groups
             .shardClient()
             .watermarks()

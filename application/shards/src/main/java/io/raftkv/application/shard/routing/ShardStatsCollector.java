@@ -408,7 +408,7 @@ public final class ShardStatsCollector {
     return new ShardStats(
         id,
         ShardedStatistics.servedKeys(group),
-        group.stateMachine().bytes(),
+        ShardedStatistics.sizeBytes(groups, id, group),
         group.stateMachine().view().revision(),
         leadership.term(),
         leadership.leaderId(),

@@ -95,6 +95,13 @@ public final class ShardedStatistics {
     return remote == null ? 0 : remote.bytes();
   }
 
+  /** Returns the size of a group. With a quota of its own, that has the remembered requests too. */
+  public static long sizeBytes(LocalReplicas groups, long id, Group group) {
+    Shard shard = groups.map().find(id);
+    boolean hasQuota = shard != null && groups.map().quotaOf(shard) > 0;
+    return group.stateMachine().bytes() + (hasQuota ? group.stateMachine().requestBytes() : 0);
+  }
+
   /**
    * Counts a group's keys without the copies that it has during a transfer and for some seconds
    * after.

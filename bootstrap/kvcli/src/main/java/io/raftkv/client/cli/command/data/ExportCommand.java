@@ -139,7 +139,9 @@ public final class ExportCommand implements Runnable {
   private Format format() {
     if (formatName == null) {
       String name = file.substring(file.lastIndexOf('/') + 1);
-      String ending = name.contains(".") ? name.substring(name.lastIndexOf('.') + 1) : "";
+      // A name such as backup-2027.01.09 has no ending.
+      String ending =
+          name.matches("(?s).*\\.\\p{L}[^.]*") ? name.substring(name.lastIndexOf('.') + 1) : "";
       return switch (ending.toLowerCase(Locale.ROOT)) {
         case "", "jsonl", "ndjson", "json" -> Format.EXPORT;
         case "yaml", "yml" -> Format.YAML;
@@ -250,9 +252,17 @@ public final class ExportCommand implements Runnable {
         cli.hint(
             "Note: the export leaves out "
                 + Counts.keys(leftOut)
-                + " with a lease; --with-leases exports such keys too");
+                + (withLeases
+                    ? " of locks"
+                    : " with a lease; --with-leases exports such keys too"));
       }
       return new Exported(written, revision);
+    }
+
+    /** Returns whether a key is named after its lease, as those of a lock are. */
+    private static boolean isOfLock(JsonNode data) {
+      long lease = Long.parseUnsignedLong(data.path("lease").asText(), 16);
+      return data.path("key").asText().endsWith("/" + Long.toString(lease, 16));
     }
 
     private boolean take(String type, JsonNode data) {
@@ -264,7 +274,7 @@ public final class ExportCommand implements Runnable {
       if (value == null) {
         return true;
       }
-      if (data.hasNonNull("lease") && !withLeases) {
+      if (data.hasNonNull("lease") && (!withLeases || isOfLock(data))) {
         leftOut++;
         return true;
       }

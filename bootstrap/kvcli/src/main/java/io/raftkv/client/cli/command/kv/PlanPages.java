@@ -7,7 +7,6 @@ import com.google.protobuf.ByteString;
 import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.io.JsonText;
 import io.raftkv.client.cli.io.TerminalText;
-import io.raftkv.client.cli.migrate.KeyState;
 import io.raftkv.client.cli.migrate.raftkv.ImportEntry;
 import io.raftkv.client.cli.transport.HttpReply;
 import java.nio.charset.StandardCharsets;
@@ -64,15 +63,7 @@ final class PlanPages {
     do {
       ArrayNode sent = request.put("more_entries", goOn).putArray("entries");
       rest.forEach(entry -> entry.writeTo(sent.addObject()));
-      HttpReply reply = server.send("POST", "/plan", bytesOf(request));
-      if (reply.status() == 413 && rest.size() == 1) {
-        KeyState key = rest.getFirst().key();
-        throw new CliException(
-            CliException.REFUSED,
-            "the key %s has a value of %s bytes, far more than the server's performance.max_request_size"
-                .formatted(key.name(), key.valueBytes()));
-      }
-      next(reply);
+      next(server.send("POST", "/plan", bytesOf(request)));
       rest =
           rest.subList(
               Math.min(rest.size(), page.path("entries_taken").asInt(rest.size())), rest.size());

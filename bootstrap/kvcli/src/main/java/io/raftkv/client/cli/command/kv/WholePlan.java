@@ -1,6 +1,7 @@
 package io.raftkv.client.cli.command.kv;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.client.cli.context.CliContext;
 import io.raftkv.client.cli.io.CliException;
@@ -32,6 +33,7 @@ public final class WholePlan implements AutoCloseable {
   private final LeftOutKeys leftOut = new LeftOutKeys();
   private @Nullable PlanPreview preview;
   private List<JsonNode> shown = List.of();
+  private JsonNode limits = MissingNode.getInstance();
   private long bytes;
   private long written;
 
@@ -42,7 +44,7 @@ public final class WholePlan implements AutoCloseable {
 
   /** Fails if no server answers, or if the caller may write no key at all. */
   public void requireWriter() {
-    var _ = server.send("GET", "/import", new byte[0]).orFail();
+    limits = server.send("GET", "/import", new byte[0]).orFail().json();
   }
 
   /** Makes the next plan print its first keys with their values, or all of them. */
@@ -68,6 +70,7 @@ public final class WholePlan implements AutoCloseable {
    * @param isDry whether the plan will not be written, so that its steps are not needed
    */
   public JsonNode read(ObjectNode request, List<ImportEntry> entries, boolean isDry) {
+    entries.forEach(entry -> refuseHuge(entry.key()));
     PlanPages pages = pages(request, isDry);
     int from = 0;
     long size = 0;
@@ -81,10 +84,25 @@ public final class WholePlan implements AutoCloseable {
     return finish(pages, pages.read(entries.subList(from, entries.size()), false));
   }
 
+  /** Refuses a value that may not even fit into the request for its plan. */
+  private void refuseHuge(KeyState key) {
+    long most = limits.path("max_request_size").asLong(Long.MAX_VALUE);
+    if (key.valueBytes() > Math.max(most, limits.path("etcd_request_size").asLong())) {
+      throw new CliException(
+          CliException.REFUSED,
+          "the key %s has a value of %s bytes, and the server's performance.max_request_size is %s%s"
+              .formatted(key.name(), key.valueBytes(), most, NOTHING_WRITTEN));
+    }
+  }
+
   /** Checks an export of any size and order, and returns the number of keys that are left out. */
   public long check(ObjectNode request, FileImport file) {
     PlanPages pages = pages(request, true);
-    file.forEachBatch(keys -> pages.read(ImportEntry.sorted(keys, Map.of()), true));
+    file.forEachBatch(
+        keys -> {
+          keys.forEach(this::refuseHuge);
+          var _ = pages.read(ImportEntry.sorted(keys, Map.of()), true);
+        });
     JsonNode last = finish(pages, pages.read(List.of(), false));
     printNotes(last, false);
     return last.at("/totals/left_out").asLong();

@@ -71,11 +71,24 @@ public final class ConfigurationImport {
 
   /** Reads the files of a folder that Spring Boot would read, with those of the profiles. */
   public static ConfigurationImport ofSpringFolder(Path folder, String prefix) throws IOException {
-    List<String> names;
-    try (Stream<Path> files = Files.list(folder)) {
-      names =
-          SpringFolder.filesAmong(files.map(file -> String.valueOf(file.getFileName())).toList());
+    List<String> found = new ArrayList<>();
+    for (String place : List.of("", "config/")) {
+      try (Stream<Path> files =
+          Files.isDirectory(folder.resolve(place))
+              ? Files.list(folder.resolve(place))
+              : Stream.of()) {
+        files.forEach(file -> found.add(place + file.getFileName()));
+      }
     }
+    for (String name : found) {
+      if (name.matches("(config/)?application(-.+)?\\.xml")) {
+        throw refusal(
+            "Spring reads "
+                + folder.resolve(name)
+                + ", but an import takes no XML; convert it to .properties");
+      }
+    }
+    List<String> names = SpringFolder.filesAmong(found);
     if (names.isEmpty()) {
       throw refusal(folder + " has no file such as application.yml or application-prod.properties");
     }

@@ -90,12 +90,19 @@ final class ConfigurationImportTest {
     file("application.yml", "port: 1\nadmins: [ann]\n");
     file("application-prod.yml", "port: 2\n");
     file("notes.txt", "no");
+    file("config/application.yml", "port: 3\n");
     try (CannedServer server = EmptyStore.serve()) {
       assertEquals(
           0, cli(server, "import", "--format=spring", "--prefix=p", folder.toString()).code());
-      assertEquals(List.of("p/@prod/port=2 p/admins/0=ann p/port=1"), EmptyStore.steps(server));
+      assertEquals(
+          List.of("p/#1/port=3 p/@prod/port=2 p/admins/0=ann p/port=1"), EmptyStore.steps(server));
       assertTrue(
           server.requests().stream().anyMatch(request -> request.contains("\"list\":\"/\"")));
+      file("application.xml", "");
+      assertTrue(
+          cli(server, "import", "--format=spring", folder.toString())
+              .err()
+              .contains("takes no XML"));
     }
   }
 

@@ -62,7 +62,7 @@ final class ExportImportTest {
 
   @Test
   void exportsAllKeysAsOfOneRevision() throws IOException {
-    Path file = folder.resolve("keys.jsonl");
+    Path file = folder.resolve("keys-2027.01.09");
     try (CannedServer server = CannedServer.responding(ExportImportTest::exportedStream)) {
       assertEquals(
           new Ended(0, "Exported 4 keys as of revision 6 to '" + file + "'\n", ""),
@@ -261,6 +261,7 @@ final class ExportImportTest {
         initial("a", "\"value\":\"\",\"lease\":\"a1\"", 1)
             + initial("b", "\"value\":\"\",\"lease\":\"a1\",\"ttl\":\"2s\"", 2)
             + initial("c", "\"value\":\"\",\"lease\":\"b2\"", 3)
+            + initial("lock/a1", "\"value\":\"\",\"lease\":\"a1\"", 3)
             + EventServer.event("progress", "3", "{\"revision\":3}");
     try (CannedServer server =
         CannedServer.responding(
@@ -278,7 +279,7 @@ final class ExportImportTest {
           cli(server, "export", "--with-leases", "-").out());
       Ended plain = cli(server, "export", "-");
       assertEquals("", plain.out());
-      assertTrue(plain.err().contains("leaves out 3 keys with a lease"), plain.err());
+      assertTrue(plain.err().contains("leaves out 4 keys with a lease"), plain.err());
     }
   }
 }

@@ -63,10 +63,7 @@ final class ImportLimitsTest {
 
   @Test
   void aValueThatFitsIntoNoRequestIsNamed() throws IOException {
-    var tooLarge = new CannedServer.Reply(413, "{\"code\":\"request_too_large\"}");
-    try (CannedServer server =
-        CannedServer.responding(
-            request -> request.length() > 2 << 20 ? tooLarge : EmptyStore.respond(request))) {
+    try (CannedServer server = EmptyStore.serve()) {
       Ended ended = importing(server, line("a", "1") + line("huge", "v".repeat(8_388_609)));
       assertTrue(
           ended.err().startsWith("Error: the key huge has a value of 8388609 bytes"), ended.err());
