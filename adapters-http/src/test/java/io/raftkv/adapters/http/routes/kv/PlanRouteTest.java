@@ -233,10 +233,11 @@ final class PlanRouteTest extends HttpTestCase {
     assertEquals(0, json(post("/revert", early.steps().getFirst())).path("reverted").asInt());
     Plan plan = plan(undo + "'prefix':''");
     assertEquals(
-        List.of("skip old/a changed", "create old/b", "skip new/a only_copy", "skip new/b only_copy"),
+        List.of(
+            "skip old/a changed", "create old/b", "skip new/a only_copy", "skip new/b only_copy"),
         plan.lines());
     write(plan);
-    assertEquals(Map.of("old/a", "taken", "old/b", "1", "new/a", "1"), keys());
+    assertEquals(Map.of("old/a", "taken", "old/b", "1", "new/a", "1", "new/b", "1"), keys());
   }
 
   @Test
