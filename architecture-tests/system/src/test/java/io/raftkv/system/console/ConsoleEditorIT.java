@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -142,7 +141,7 @@ final class ConsoleEditorIT {
   @Test
   void signingOutDeletesTheOldValuesOfAnUnfinishedRevert() throws IOException {
     user.put("left/a", "old");
-    String time = Instant.now().toString();
+    String time = ConsoleUser.moment().toString();
     user.put("left/a", "new");
     user.openPage("undo?prefix=left/");
     browser.press("Go back to an earlier time…");
@@ -170,7 +169,7 @@ final class ConsoleEditorIT {
   void aDeletedKeyHasAHistoryAndItsFolderIsReverted() throws IOException {
     user.put("undo/a", "old");
     user.put("undo/b", "old");
-    String time = Instant.now().toString();
+    String time = ConsoleUser.moment().toString();
     user.openKey("undo/a");
     browser.press("Delete…");
     browser.press("Delete");
@@ -430,7 +429,7 @@ final class ConsoleEditorIT {
 
   @Test
   void aRevertTakesOnlyItsFolderAndLeavesItsLock() throws IOException {
-    String since = Instant.now().toString();
+    String since = ConsoleUser.moment().toString();
     user.put("r/in", "1");
     user.put("rx/out", "1");
     assertEquals(200, user.call("POST", "/locks/r/job", "{\"ttl\":\"1h\"}").status());
@@ -596,7 +595,7 @@ final class ConsoleEditorIT {
 
   @Test
   void fieldsKeepTheLineBreaksAndBytesOfAFolder() throws IOException {
-    String time = Instant.now().toString().replace('T', ' ').replace("Z", " UTC");
+    String time = ConsoleUser.moment().toString().replace('T', ' ').replace("Z", " UTC");
     user.openPage("new-key?prefix=raw%0A%FF/");
     browser.awaitText("Any text.");
     browser.type(Keys.END, "a");

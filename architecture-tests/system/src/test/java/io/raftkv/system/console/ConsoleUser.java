@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -63,6 +64,15 @@ final class ConsoleUser {
   /** Returns the page's credential, as a header for the API. */
   String[] session() {
     return bearer(find(STORED, browser.stored("raftkv.session")));
+  }
+
+  /** Returns a time that lies before all later writes, which count whole milliseconds. */
+  static Instant moment() {
+    Instant now = Instant.now();
+    while (System.currentTimeMillis() == now.toEpochMilli()) {
+      Thread.onSpinWait();
+    }
+    return now;
   }
 
   void openPage(String hash) {

@@ -51,7 +51,7 @@ final class WholeCommandsIT {
   @Test
   @Timeout(value = 2, unit = TimeUnit.HOURS) // for -Draftkv.seconds; kvcli has its own timeout
   void eachCommandIsOneChangeThatAnUndoTakesBack() {
-    Seeds.forEach(LongStream.of(1), this::run);
+    Seeds.forEach(LongStream.of(1, 2, 3), this::run);
     System.out.println(reached);
     assertTrue(
         !Seeds.areFixed()

@@ -11,7 +11,9 @@ import io.raftkv.client.cli.migrate.raftkv.ImportEntry;
 import io.raftkv.client.cli.transport.HttpReply;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -27,7 +29,7 @@ final class PlanPages {
   private final Consumer<Step> steps;
   private final List<JsonNode> open = new ArrayList<>();
   private final List<String> skipped = new ArrayList<>();
-  private boolean hasSkippedLease;
+  private final Set<String> obstacles = new HashSet<>(); // of the skipped keys
   private JsonNode page = JsonText.MAPPER.createObjectNode();
 
   /** A request for {@code POST /revert}, and the number of keys that it writes. */
@@ -82,7 +84,7 @@ final class PlanPages {
         }
         open.add(change);
       } else if (change.path("action").asText().equals("skip")) {
-        hasSkippedLease |= change.path("obstacle").asText().equals("leased");
+        obstacles.add(change.path("obstacle").asText());
         if (skipped.size() <= NAMED_MAX) {
           skipped.add(
               skipped.size() == NAMED_MAX
@@ -117,7 +119,7 @@ final class PlanPages {
   }
 
   boolean hasSkippedLease() {
-    return hasSkippedLease;
+    return obstacles.contains("leased");
   }
 
   /** Fails if the last page says that the plan must not be written. */
@@ -133,9 +135,11 @@ final class PlanPages {
           case "half_of_rename" ->
               ": kvcli undo --change " + ChangeIds.shortened(request.path("change").asText());
           default ->
-              hasSkippedLease
-                  ? "; " + PlanOptions.WITH_LEASES + " writes keys with a lease too"
-                  : "";
+              obstacles.contains("forbidden")
+                  ? "; use other credentials"
+                  : hasSkippedLease()
+                      ? "; " + PlanOptions.WITH_LEASES + " writes keys with a lease too"
+                      : "";
         };
     throw new CliException(
         code.equals("folders_overlap") ? CliException.USAGE : CliException.REFUSED,

@@ -1,7 +1,6 @@
 package io.raftkv.client.cli.command.kv;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.client.cli.context.CliContext;
 import io.raftkv.client.cli.io.CliException;
@@ -10,6 +9,7 @@ import io.raftkv.client.cli.io.Interruption;
 import io.raftkv.client.cli.migrate.KeyState;
 import io.raftkv.client.cli.migrate.raftkv.FileImport;
 import io.raftkv.client.cli.migrate.raftkv.ImportEntry;
+import io.raftkv.client.cli.migrate.raftkv.ImportLimits;
 import io.raftkv.client.cli.transport.CommandChange;
 import io.raftkv.client.cli.transport.KeyEncoding;
 import io.raftkv.terminal.TaskProgress;
@@ -33,7 +33,7 @@ public final class WholePlan implements AutoCloseable {
   private final LeftOutKeys leftOut = new LeftOutKeys();
   private @Nullable PlanPreview preview;
   private List<JsonNode> shown = List.of();
-  private JsonNode limits = MissingNode.getInstance();
+  private @Nullable ImportLimits limits;
   private long bytes;
   private long written;
 
@@ -44,7 +44,7 @@ public final class WholePlan implements AutoCloseable {
 
   /** Fails if no server answers, or if the caller may write no key at all. */
   public void requireWriter() {
-    limits = server.send("GET", "/import", new byte[0]).orFail().json();
+    limits = ImportLimits.of(server.send("GET", "/import", new byte[0]).orFail().json());
   }
 
   /** Makes the next plan print its first keys with their values, or all of them. */
@@ -84,14 +84,12 @@ public final class WholePlan implements AutoCloseable {
     return finish(pages, pages.read(entries.subList(from, entries.size()), false));
   }
 
-  /** Refuses a value that may not even fit into the request for its plan. */
+  /** Refuses a key that may not even fit into the request for its plan. */
   private void refuseHuge(KeyState key) {
-    long most = limits.path("max_request_size").asLong(Long.MAX_VALUE);
-    if (key.valueBytes() > Math.max(most, limits.path("etcd_request_size").asLong())) {
+    String why = limits == null ? null : limits.sizeReason(key);
+    if (why != null) {
       throw new CliException(
-          CliException.REFUSED,
-          "the key %s has a value of %s bytes, and the server's performance.max_request_size is %s%s"
-              .formatted(key.name(), key.valueBytes(), most, NOTHING_WRITTEN));
+          CliException.REFUSED, "the key " + key.name() + " " + why + NOTHING_WRITTEN);
     }
   }
 

@@ -70,7 +70,11 @@ public record ImportLimits(
 
   /** Asks the server, and writes nothing. */
   static ImportLimits of(RaftKvStore server) {
-    JsonNode json = server.call("GET", "/import", NOTHING).orFail().json();
+    return of(server.call("GET", "/import", NOTHING).orFail().json());
+  }
+
+  /** Parses the response to {@code GET /import}. */
+  public static ImportLimits of(JsonNode json) {
     List<Quota> quotas = new ArrayList<>();
     for (JsonNode quota : json.path("quotas")) {
       quotas.add(quota(quota));
@@ -102,6 +106,14 @@ public record ImportLimits(
 
   /** Returns why the server refuses to write the key, with the remedy; null if it does not. */
   @Nullable String rejectionReason(KeyState key) {
+    String ofSize = sizeReason(key);
+    return ofSize != null || writable.contains(key.key())
+        ? ofSize
+        : "is outside of the scopes and roles that you may write; use other credentials";
+  }
+
+  /** Works as {@link #rejectionReason}, for the sizes alone. */
+  public @Nullable String sizeReason(KeyState key) {
     int size = key.key().size();
     if (size > keyBytes && key.bytes() > etcdBytes) {
       return size > KEY_BYTES_MAX
@@ -116,9 +128,7 @@ public record ImportLimits(
           : exceeds("has a value of", key.valueBytes(), REQUEST_SETTING, requestBytes);
     }
 
-    return writable.contains(key.key())
-        ? null
-        : "is outside of the scopes and roles that you may write; use other credentials";
+    return null;
   }
 
   private static String exceeds(String what, int bytes, String setting, int limit) {
