@@ -18,7 +18,10 @@ import io.raftkv.domain.snapshot.StateSink;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HexFormat;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** The cluster of the other site, through its routes below {@code /admin/standby}. */
@@ -28,6 +31,8 @@ public final class HttpChangeSource implements ChangeSource {
 
   /** The time after which a plain primary is asked again, since it may have got a master key. */
   private static final Duration PLAIN_FOR = Duration.ofSeconds(10);
+
+  private static final Duration REPORT_PAUSE = Duration.ofMillis(100);
 
   private static final HexFormat HEX = HexFormat.of();
 
@@ -88,13 +93,28 @@ public final class HttpChangeSource implements ChangeSource {
     if (!needsPlainPrimary || System.nanoTime() - plainUntilNanos < 0) {
       return;
     }
-    if (site.call("/cluster/nodes", null, silence, MemberSettingsQuery::read).values().stream()
+    if (reportedSettings().stream()
         .anyMatch(
             settings -> !settings.getOrDefault(EncryptionSettings.KEY.name(), "").isEmpty())) {
       throw new IOException(
           "the other site encrypts its files, but " + EncryptionSettings.PLAIN_STANDBY);
     }
     plainUntilNanos = System.nanoTime() + PLAIN_FOR.toNanos();
+  }
+
+  /** Returns the settings of at least one member. A site that has just started reports none yet. */
+  private Collection<Map<String, String>> reportedSettings() throws IOException {
+    long began = System.nanoTime();
+    while (true) {
+      var members = site.call("/cluster/nodes", null, silence, MemberSettingsQuery::read);
+      if (!members.isEmpty()) {
+        return members.values();
+      }
+      if (System.nanoTime() - began > silence.toNanos() || Thread.currentThread().isInterrupted()) {
+        throw new IOException("the other site has not yet reported whether it encrypts its files");
+      }
+      LockSupport.parkNanos(REPORT_PAUSE.toNanos());
+    }
   }
 
   @Override

@@ -103,6 +103,16 @@ final class HttpChangeSourceTest {
   }
 
   @Test
+  void aSiteThatHasNotReportedItsSettingsDoesNotCountAsPlain() throws IOException {
+    PeerSite site =
+        new PeerSite(
+            List.of(node("200 OK", "{\"nodes\":[{\"id\":\"e\"}]}", 0)), "", Assertions::fail);
+    HttpChangeSource source = new HttpChangeSource(site, Duration.ofSeconds(1), true);
+    String why = assertThrows(IOException.class, () -> source.base(7)).toString();
+    assertTrue(why.contains("has not yet reported"), why);
+  }
+
+  @Test
   void passesGapsDamageAndStalledBodiesAndStaysWithTheGoodNode() throws IOException {
     HttpChangeSource source =
         source(
