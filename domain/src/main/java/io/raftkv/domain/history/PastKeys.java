@@ -10,7 +10,7 @@ import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.ownership.TransferJournal;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -129,14 +129,15 @@ public final class PastKeys implements KeyReader {
   /** Works as {@link KeySpace#scan}, for keys that the group served at the revision. */
   @Override
   public void scan(KeyRange range, long revision, boolean reverse, Predicate<KeyEntry> visitor) {
-    Map<Candidate, VersionedValue> ahead = new IdentityHashMap<>();
+    Map<Long, VersionedValue> ahead = new HashMap<>(); // by the position of the next change
     visit(
         range,
         revision,
         reverse,
         window -> readAhead(window, ahead),
         found -> {
-          VersionedValue known = found.current == null ? ahead.remove(found) : found.current;
+          VersionedValue known =
+              found.current == null ? ahead.remove(found.next.position()) : found.current;
           VersionedValue version = known == null ? replacedBy(found.next, revision) : known;
           return version == null || visitor.test(new KeyEntry(found.next.key(), version));
         });
@@ -146,7 +147,7 @@ public final class PastKeys implements KeyReader {
    * Reads the versions of the expected keys in the order of the history. Neighbouring keys may have
    * been written at any times, so that each would otherwise cost the decoding of a block.
    */
-  private void readAhead(Window window, Map<Candidate, VersionedValue> ahead) {
+  private void readAhead(Window window, Map<Long, VersionedValue> ahead) {
     List<Candidate> wanted =
         window.found.values().stream()
             .filter(found -> found.next.existed())
@@ -164,7 +165,7 @@ public final class PastKeys implements KeyReader {
         HistoryRecord piece = room > 0 ? reader.at(position) : null;
         VersionedValue version = piece == null ? null : piece.changeAt(position).before();
         if (version != null) {
-          ahead.put(found, version);
+          ahead.put(position, version);
           room -= version.value().size();
         }
       } catch (DamagedHistoryException _) {
