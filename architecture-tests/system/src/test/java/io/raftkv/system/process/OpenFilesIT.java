@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.system.harness.Await;
 import io.raftkv.system.harness.Distribution;
 import io.raftkv.system.harness.Programs;
 import io.raftkv.system.harness.ServerClient;
@@ -14,6 +15,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -110,12 +112,14 @@ final class OpenFilesIT {
       awaitReady(client);
       assertEquals(201, client.put("first", VALUE).status());
       limitOpenFiles(50, server);
-      ServerClient.Reply refused = client.put("a", VALUE);
-      for (int i = 0; i < 30 && !refused.code().equals("log_stalled"); i++) {
-        refused = client.put("a", VALUE);
-      }
-      assertEquals("log_stalled", refused.code(), refused::text);
-      assertEquals("log_stalled", client.get("/ready").code());
+      // The node tries again at once, and serves for a moment if it gets the number of a closed
+      // file.
+      Await.until(
+          Duration.ofNanos(TIMEOUT_NANOS),
+          "the node refuses writes, and is not ready",
+          () ->
+              client.put("a", VALUE).code().equals("log_stalled")
+                  && client.get("/ready").code().equals("log_stalled"));
       assertEquals(
           200,
           client.get("/health").status(),

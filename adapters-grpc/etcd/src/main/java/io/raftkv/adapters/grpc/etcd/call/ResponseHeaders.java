@@ -10,6 +10,7 @@ import io.raftkv.application.api.admin.Leadership;
 import io.raftkv.application.api.admin.NodeStatusProvider;
 import io.raftkv.application.api.kv.OrderedTransaction;
 import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.api.lock.Locks;
 import io.raftkv.application.port.Scheduler;
 import io.raftkv.domain.command.KeyAccess;
 import io.raftkv.domain.key.Key;
@@ -216,6 +217,15 @@ public final class ResponseHeaders {
                 made ->
                     current(caller, queue(name), ReadConsistency.LINEARIZABLE)
                         .thenApply(header -> with(made, header)));
+  }
+
+  /**
+   * Keeps later headers from lying before the contender's write, which a follower may not have
+   * applied yet.
+   */
+  public Locks.Contender acknowledge(Admission.Granted caller, Locks.Contender contender) {
+    var _ = of(caller, KeyRange.of(contender.key())).at(contender.revision());
+    return contender;
   }
 
   /** Returns the keys of a lock's holder and waiters. */

@@ -63,6 +63,7 @@ public final class EtcdElectionService extends ElectionGrpc.ElectionImplBase {
                         request.getName(),
                         request.getLease(),
                         EtcdMessages.value(request.getValue()))
+                    .thenApply(leader -> responseHeaders.acknowledge(caller, leader))
                     .thenApply(
                         leader ->
                             CampaignResponse.newBuilder()

@@ -45,6 +45,7 @@ public final class EtcdLockService extends LockGrpc.LockImplBase {
             caller ->
                 requests
                     .acquire(caller, request.getName(), request.getLease(), Value.EMPTY)
+                    .thenApply(holder -> responseHeaders.acknowledge(caller, holder))
                     .thenApply(
                         contender ->
                             LockResponse.newBuilder()
