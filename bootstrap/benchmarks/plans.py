@@ -2,6 +2,7 @@
 """Measures what the commands for many keys cost, through kvcli and through HTTP, on one node. Needs GNU time.
 
 Prints the CPU time of the node and of kvcli, and the most resident memory of each. Each size runs on a warm node.
+Through HTTP, the figures are the means of several runs.
 """
 
 import argparse
@@ -16,6 +17,7 @@ import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager, suppress
+from statistics import fmean
 from typing import Any
 
 from servers import Launcher, Node
@@ -24,6 +26,7 @@ type Json = dict[str, Any]
 VALUE_BYTES = 100
 WRITERS = 16
 ENTRIES_MAX = 1_000
+RUNS_MIN, RUNS_MAX = 2, 40
 
 
 class Api:
@@ -174,6 +177,11 @@ def await_ready(node: Node) -> None:
     raise RuntimeError("the node is not ready")
 
 
+def mean_costs(trials: list[Trial]) -> dict[str, list[float]]:
+    runs = [trial.all() for trial in trials]
+    return {name: [fmean(each) for each in zip(*(run[name] for run in runs), strict=True)] for name in runs[0]}
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("sizes", nargs="*", type=int, default=[1_000, 10_000, 100_000], help="numbers of keys")
@@ -187,10 +195,13 @@ def main() -> None:
         await_ready(node)
         Trial(node, dist, work, 20_000, by_kvcli=False).all()
         for by_kvcli in (False, True):
-            results = [Trial(node, dist, work, size, by_kvcli).all() for size in arguments.sizes]
+            results = []
+            for size in arguments.sizes:
+                runs = 1 if by_kvcli else min(max(100_000 // size, RUNS_MIN), RUNS_MAX)
+                results.append(mean_costs([Trial(node, dist, work, size, by_kvcli) for _ in range(runs)]))
             print("kvcli" if by_kvcli else "HTTP", *arguments.sizes, sep=" | ")
             for name in results[0]:
-                cells = ["{:.2f} s, {} MiB; kvcli {:.2f} s, {} MiB".format(*each[name]) for each in results]
+                cells = ["{:.3f} s, {:.0f} MiB; kvcli {:.2f} s, {:.0f} MiB".format(*each[name]) for each in results]
                 print(name, *(cell if by_kvcli else cell.split(";")[0] for cell in cells), sep=" | ", flush=True)
 
 

@@ -17,6 +17,7 @@ import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.shard.ShardMap;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Access control for the transition during which clients get their credentials. It checks
@@ -93,6 +94,11 @@ public record OptionalAuth(
   @Override
   public KeyValueStore store(Caller caller) {
     return delegateFor(caller).store(caller);
+  }
+
+  @Override
+  public @Nullable KeyValueStore hiddenChanges(Caller caller) {
+    return delegateFor(caller).hiddenChanges(caller);
   }
 
   @Override

@@ -40,6 +40,7 @@ import io.raftkv.domain.access.Tenancy;
 import io.raftkv.domain.access.User;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.shard.ShardMap;
 import java.time.InstantSource;
 import java.util.UUID;
@@ -392,6 +393,12 @@ public final class UserAuth implements AccessControl {
   @Override
   public KeyValueStore store(Caller caller) {
     return Namespace.of(caller.root()).over(authorizing(caller));
+  }
+
+  @Override
+  public @Nullable KeyValueStore hiddenChanges(Caller caller) {
+    KeyRanges readable = caller.rights().readable();
+    return readable.isAll() ? null : new HiddenChanges(stores.forCaller(caller), readable);
   }
 
   @Override

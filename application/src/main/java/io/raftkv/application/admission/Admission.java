@@ -1,6 +1,7 @@
 package io.raftkv.application.admission;
 
 import io.raftkv.application.api.Caller;
+import io.raftkv.application.api.auth.AccessControl;
 import io.raftkv.application.api.auth.AuthReply;
 import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.api.lock.Locks;
@@ -161,10 +162,17 @@ public sealed interface Admission {
 
     /** Returns the key-value store as the caller may see it. */
     public KeyValueStore store() {
-      return admissionControl
-          .fairness()
-          .around(
-              admissionControl.access().store(caller), caller, ClientRequest.of(caller.origin()));
+      return inTurn(admissionControl.access().store(caller));
+    }
+
+    /** Works as {@link AccessControl#hiddenChanges}. */
+    public @Nullable KeyValueStore hiddenChanges() {
+      KeyValueStore hidden = admissionControl.access().hiddenChanges(caller);
+      return hidden == null ? null : inTurn(hidden);
+    }
+
+    private KeyValueStore inTurn(KeyValueStore store) {
+      return admissionControl.fairness().around(store, caller, ClientRequest.of(caller.origin()));
     }
 
     /** Returns the watches, limited to the keys that the caller may see. */

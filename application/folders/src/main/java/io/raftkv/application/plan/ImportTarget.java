@@ -53,7 +53,7 @@ public final class ImportTarget implements Target {
   /**
    * A key of the file.
    *
-   * @param value null if the entry only names a list
+   * @param value null if the key is to be absent, as the name of a list usually is
    * @param timeToLiveMillis 0 if the key never expires
    * @param listSeparator the character between the key and an index, if the key names a list;
    *     otherwise 0. A list is one value, so its surplus elements go

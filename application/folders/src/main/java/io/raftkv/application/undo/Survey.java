@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /** The effects of some changes on some keys, from the rows of the history. It reads no values. */
 public final class Survey {
@@ -22,7 +23,9 @@ public final class Survey {
   private static final int ROWS_IN_READ = 1_000;
 
   private final ChangeSelection selection;
+  private final Predicate<Row> isCounted;
   private final Set<ChangeId> seen = new HashSet<>();
+  private final Set<Position> unnamedWrites = new HashSet<>();
   private long written;
   private long deleted;
   private long expired;
@@ -31,12 +34,24 @@ public final class Survey {
   private boolean hasUnnamedStep;
   private boolean isWhole;
 
-  private Survey(ChangeSelection selection) {
+  private Survey(ChangeSelection selection, Predicate<Row> isCounted) {
     this.selection = selection;
+    this.isCounted = isCounted;
   }
 
   static CompletableFuture<Survey> of(
       Reads reads, List<KeyRange> ranges, ChangeSelection selection) {
+    return new Survey(selection, _ -> true).read(reads, ranges);
+  }
+
+  /** Surveys all keys of another store, but only in the changes that this survey has seen. */
+  CompletableFuture<Survey> ofSameChanges(Reads other) {
+    Predicate<Row> isSame =
+        row -> seen.contains(row.change()) || unnamedWrites.contains(row.position());
+    return new Survey(selection, isSame).read(other, List.of(KeyRange.ALL));
+  }
+
+  private CompletableFuture<Survey> read(Reads reads, List<KeyRange> ranges) {
     var first =
         new KvRequest.ListChanges(
             ranges,
@@ -46,7 +61,7 @@ public final class Survey {
             ROWS_IN_READ,
             ReadConsistency.LINEARIZABLE,
             selection);
-    return new Survey(selection).read(reads, first, READS_MAX);
+    return read(reads, first, READS_MAX);
   }
 
   private CompletableFuture<Survey> read(
@@ -55,7 +70,7 @@ public final class Survey {
         .read(request, Rows.class)
         .thenCompose(
             rows -> {
-              rows.rows().forEach(this::add);
+              rows.rows().stream().filter(isCounted).forEach(this::add);
               droppedMillis = rows.droppedMillis();
               Position next = rows.next();
               isWhole = next == null;
@@ -74,6 +89,8 @@ public final class Survey {
         row.change() == null && (row.written() + row.deleted() > 1 || row.position().group() != 0);
     if (row.change() != null) {
       seen.add(row.change());
+    } else if (row.written() > 0) {
+      unnamedWrites.add(row.position());
     }
   }
 

@@ -1,6 +1,7 @@
 package io.raftkv.application.undo;
 
 import io.raftkv.application.api.kv.ChangeSelection;
+import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.plan.Cursor;
 import io.raftkv.application.plan.Difference;
 import io.raftkv.application.plan.KeyRules;
@@ -34,10 +35,12 @@ public final class UndoTarget implements Target {
   private final KeyRange range;
   private final ChangeSelection selection;
   private final ChangeDiff diff;
+  private final @Nullable KeyValueStore hiddenChanges;
   private final Set<Long> lost = new TreeSet<>(); // the signatures of the noted keys
   private Pass pass;
 
   private boolean hasDeletedOutside;
+  private boolean hasDeletedHidden;
   private long keysOutside;
   private @Nullable PlanRefusal refusal;
 
@@ -48,7 +51,18 @@ public final class UndoTarget implements Target {
     REMOVED
   }
 
-  public UndoTarget(Cursor from, KeyRange range, ChangeSelection selection) {
+  /**
+   * Creates the target.
+   *
+   * @param hiddenChanges counts the changes to keys that the caller may not read; null if there are
+   *     none
+   */
+  public UndoTarget(
+      Cursor from,
+      KeyRange range,
+      ChangeSelection selection,
+      @Nullable KeyValueStore hiddenChanges) {
+    this.hiddenChanges = hiddenChanges;
     this.range = range;
     this.selection = selection;
     boolean isRestoring = from.flag();
@@ -56,6 +70,7 @@ public final class UndoTarget implements Target {
     pass = isRestoring ? Pass.RESTORED : isRemoving ? Pass.REMOVED : Pass.ALL;
 
     hasDeletedOutside = from.flag();
+    hasDeletedHidden = from.flag();
     for (int left = from.count(); left > 0; left--) {
       lost.add(from.number());
     }
@@ -91,6 +106,18 @@ public final class UndoTarget implements Target {
               "unknown_change",
               "the history has no change " + inside.unknown().getFirst() + " of these keys");
     }
+    return surveyOutside(reads).thenCompose(_ -> surveyHidden(reads, inside));
+  }
+
+  private CompletableFuture<Void> surveyHidden(Reads reads, Survey inside) {
+    return hiddenChanges == null || !inside.mayHaveWritten()
+        ? CompletableFuture.completedFuture(null)
+        : inside
+            .ofSameChanges(new Reads(hiddenChanges, reads.worker()))
+            .thenAccept(hidden -> hasDeletedHidden = hidden.mayHaveDeleted());
+  }
+
+  private CompletableFuture<Void> surveyOutside(Reads reads) {
     List<KeyRange> others = KeyRanges.ALL.without(range).parts();
     return others.isEmpty()
         ? CompletableFuture.completedFuture(null)
@@ -120,11 +147,8 @@ public final class UndoTarget implements Target {
                 && (lost.size() >= NOTED_MAX || lost.contains(signature(now)));
         selected.add(mayBeOnlyCopy ? each.skipped(Obstacle.ONLY_COPY) : each);
       }
-      if (wanted == null && each.isWrite() && hasDeletedOutside && refusal == null) {
-        refusal =
-            new PlanRefusal(
-                "half_of_rename",
-                "the change has created keys with the prefix and deleted others, as a rename does; undo it without a prefix");
+      if (wanted == null && each.isWrite() && refusal == null) {
+        refusal = refusalOfRemoval();
       }
     }
     if (pass == Pass.RESTORED && !diff.hasMore()) {
@@ -132,6 +156,20 @@ public final class UndoTarget implements Target {
       diff.rewind();
     }
     return refusal == null ? selected.stream().map(List::of).toList() : List.of();
+  }
+
+  /** Returns why no created key may go; null if the plan sees all keys that the changes deleted. */
+  private @Nullable PlanRefusal refusalOfRemoval() {
+    if (hasDeletedHidden) {
+      return new PlanRefusal(
+          "hidden_rename",
+          "the change has created these keys and deleted others that you may not read, as a rename does; ask somebody who may write both");
+    }
+    return hasDeletedOutside
+        ? new PlanRefusal(
+            "half_of_rename",
+            "the change has created keys with the prefix and deleted others, as a rename does; undo it without a prefix")
+        : null;
   }
 
   /** Returns a hash of what a rename keeps. */
@@ -152,7 +190,7 @@ public final class UndoTarget implements Target {
   @Override
   public void save(Cursor next) {
     next.add(pass == Pass.RESTORED).add(pass == Pass.REMOVED);
-    next.add(hasDeletedOutside).add(lost.size());
+    next.add(hasDeletedOutside).add(hasDeletedHidden).add(lost.size());
     lost.forEach(next::add);
     diff.save(next);
   }

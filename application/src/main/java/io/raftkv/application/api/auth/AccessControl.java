@@ -10,6 +10,7 @@ import io.raftkv.domain.access.Decision;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.shard.ShardMap;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies callers and decides what they may do, in the same way for every API. The audit log
@@ -64,6 +65,14 @@ public interface AccessControl {
 
   /** Returns the key-value store as the caller may see it. */
   KeyValueStore store(Caller caller);
+
+  /**
+   * Returns a store that only counts the changes to keys that the caller may not read; null if
+   * there are no such keys. The server decides by these counts, and must not show them.
+   */
+  default @Nullable KeyValueStore hiddenChanges(Caller caller) {
+    return null;
+  }
 
   /** Returns the watches, limited to the keys that the caller may see. */
   Watches watches(Caller caller);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The tools show leases, and none is needed where their keys go. */
 final class LeaseToolsTest {
   private static final long LEASE = 0xabcL;
-  private static final String SNAPSHOT = "snapshots/snapshot-00000000000000000003.rkv";
+  private static final String SNAPSHOT = "snapshots/snapshot-00000000000000000004.rkv";
 
   @TempDir private Path folder;
 
@@ -48,7 +48,8 @@ final class LeaseToolsTest {
         List.of(
             new Command.GrantLease(LEASE, 5_000),
             new Command.Put(Key.of("a"), Value.of("x"), 0, Precondition.NONE, LEASE),
-            new Command.Put(Key.of("b"), Value.of("y"), 0, Precondition.NONE))) {
+            new Command.Put(Key.of("b"), Value.of("y"), 0, Precondition.NONE),
+            new Command.Put(Key.of("lock/abc"), Value.EMPTY, 0, Precondition.NONE, LEASE))) {
       var _ = log.append(new CommandBatch(1_000, List.of(command))).join();
     }
     assertInstanceOf(SnapshotReply.Taken.class, log.snapshot().join());
@@ -84,7 +85,7 @@ final class LeaseToolsTest {
   }
 
   @Test
-  void aKeyWithALeaseIsExportedOnRequestAndGetsItsTimeToLive() {
+  void aKeyWithALeaseIsExportedOnRequestUnlessItIsOfALock() {
     String file = snapshot();
     assertEquals(List.of("{\"key\":\"b\",\"value\":\"y\"}"), lines("export", "--from", file));
     assertEquals(

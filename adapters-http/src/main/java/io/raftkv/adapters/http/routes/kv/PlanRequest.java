@@ -47,7 +47,7 @@ record PlanRequest(HttpCall call, JsonNode body) {
           "compare_only");
 
   private static final Set<String> ENTRY_FIELDS =
-      Set.of("key", "key_base64", "value", "value_base64", "ttl", "list");
+      Set.of("key", "key_base64", "value", "value_base64", "ttl", "list", "absent");
 
   boolean flag(String name) {
     return RequestParser.flag(body, name);
@@ -83,7 +83,7 @@ record PlanRequest(HttpCall call, JsonNode body) {
       }
       case "change" -> {
         ChangeSelection selection = SelectionText.parse(body.path(kind).asText(), call, range);
-        yield from -> new UndoTarget(from, range, selection);
+        yield from -> new UndoTarget(from, range, selection, call.admission().hiddenChanges());
       }
       default -> past(kind, range);
     };
@@ -156,7 +156,12 @@ record PlanRequest(HttpCall call, JsonNode body) {
     if (!key.startsWith(prefix)) {
       throw RequestException.badRequest("invalid_key", "the key does not begin with the prefix");
     }
-    boolean hasValue = list == null || entry.has("value") || entry.has("value_base64");
+    boolean isAbsent = RequestParser.flag(entry, "absent");
+    boolean hasValue =
+        (list == null && !isAbsent) || entry.has("value") || entry.has("value_base64");
+    if (isAbsent && hasValue) {
+      throw RequestException.badRequest("invalid_request", "an absent key has no value");
+    }
     return new ImportTarget.Entry(
         key,
         hasValue ? RequestParser.value(entry, "value", "value_base64") : null,

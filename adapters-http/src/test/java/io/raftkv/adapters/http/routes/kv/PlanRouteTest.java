@@ -339,6 +339,16 @@ final class PlanRouteTest extends HttpTestCase {
   }
 
   @Test
+  void anAbsentEntryDeletesItsKey() throws IOException {
+    put("/keys/a", "1");
+    put("/keys/b", "1");
+    assertEquals(
+        List.of("delete a"),
+        plan("'prefix':'','entries':[{'key':'a','absent':true},{'key':'c','absent':true}]")
+            .lines());
+  }
+
+  @Test
   void hiddenKeysStayOnRequest() throws IOException {
     for (String key : List.of(".a", "b/.c/d", "e.f")) {
       put("/keys/d/" + key, "1");
@@ -365,6 +375,7 @@ final class PlanRouteTest extends HttpTestCase {
             "'entries':[{'key':'ab','value':''},{'key':'aa','value':''}]",
             "'entries':[{'key':'b','value':''}]",
             "'entries':[{'key':'a','value':'','ttl':0}]",
+            "'entries':[{'key':'a','value':'','absent':true}]",
             "'entries':[{'key':'a','list':'.'}]")) {
       assertEquals(
           400,

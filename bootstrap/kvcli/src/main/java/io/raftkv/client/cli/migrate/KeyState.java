@@ -26,6 +26,11 @@ public record KeyState(ByteString key, @Nullable ByteString value, long lease, l
     return lease != 0 || ttlMillis != 0;
   }
 
+  /** Returns whether the key is named after its lease, as those of a lock are. */
+  public boolean isOfLock() {
+    return lease != 0 && key.endsWith(ByteString.copyFromUtf8("/" + Long.toString(lease, 16)));
+  }
+
   /** Returns the key without its lease, which has ended. */
   KeyState ending() {
     return new KeyState(key, value, 0, ENDING_MILLIS);

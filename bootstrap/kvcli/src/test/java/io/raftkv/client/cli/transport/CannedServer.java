@@ -50,7 +50,12 @@ public final class CannedServer implements AutoCloseable {
   }
 
   public static CannedServer http(String host, String responseBody) throws IOException {
-    return new CannedServer(HttpServer.create(anyPort(host), 0), request -> Reply.ok(responseBody));
+    return new CannedServer(
+        HttpServer.create(anyPort(host), 0),
+        request ->
+            request.startsWith("POST /plan") && !responseBody.contains("\"changes\"")
+                ? EmptyStore.respond(request)
+                : Reply.ok(responseBody));
   }
 
   /** Creates a server that maps a request, as {@link #requests} returns it, to a response. */

@@ -259,12 +259,6 @@ public final class ExportCommand implements Runnable {
       return new Exported(written, revision);
     }
 
-    /** Returns whether a key is named after its lease, as those of a lock are. */
-    private static boolean isOfLock(JsonNode data) {
-      long lease = Long.parseUnsignedLong(data.path("lease").asText(), 16);
-      return data.path("key").asText().endsWith("/" + Long.toString(lease, 16));
-    }
-
     private boolean take(String type, JsonNode data) {
       if (type.equals("progress")) {
         revision = data.path("revision").asLong();
@@ -274,7 +268,7 @@ public final class ExportCommand implements Runnable {
       if (value == null) {
         return true;
       }
-      if (data.hasNonNull("lease") && (!withLeases || isOfLock(data))) {
+      if (data.hasNonNull("lease") && (!withLeases || RaftKvStore.state(data).isOfLock())) {
         leftOut++;
         return true;
       }

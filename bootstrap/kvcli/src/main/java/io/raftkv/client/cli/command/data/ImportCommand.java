@@ -9,6 +9,7 @@ import io.raftkv.client.cli.io.Folders;
 import io.raftkv.client.cli.io.Interruption;
 import io.raftkv.client.cli.io.PlainJson;
 import io.raftkv.client.cli.io.SeekableInput;
+import io.raftkv.client.cli.migrate.CopySource;
 import io.raftkv.client.cli.migrate.KeyScan;
 import io.raftkv.client.cli.migrate.Mirror;
 import io.raftkv.client.cli.migrate.StepProgress;
@@ -172,8 +173,7 @@ public final class ImportCommand implements Runnable {
   private void importStore(String address) {
     try (RaftKvStore to = store(cli.changeInSteps(message));
         EtcdStore from = etcd.connect(cli, FROM, address, to.timeout())) {
-      StoreImport steps =
-          new StoreImport(from, to, prefix, options.delete, options.plan.ignoresQuota());
+      StoreImport steps = stepsOf(from, to);
       if (options.dryRun) {
         runDry(steps, "source", address);
       } else {
@@ -185,8 +185,7 @@ public final class ImportCommand implements Runnable {
   private void importSnapshot(Path path) {
     try (EtcdSnapshot from = EtcdSnapshot.open(cli, path);
         RaftKvStore to = store(cli.changeInSteps(message))) {
-      StoreImport steps =
-          new StoreImport(from, to, prefix, options.delete, options.plan.ignoresQuota());
+      StoreImport steps = stepsOf(from, to);
       if (!options.dryRun) {
         Mirror.Copied copied = Mirror.once(cli, from, to, prefix, steps);
         if (cli.json()) {
@@ -202,6 +201,29 @@ public final class ImportCommand implements Runnable {
         report("file", path.toString(), count, 0);
       }
     }
+  }
+
+  private StoreImport stepsOf(CopySource from, RaftKvStore to) {
+    StoreImport.Deletions deletions =
+        !options.delete
+            ? StoreImport.Deletions.NONE
+            : options.plan.withLeases()
+                ? StoreImport.Deletions.ALL_BUT_LOCKS
+                : StoreImport.Deletions.WITHOUT_LEASE;
+    // The copy takes etcd's leases along, so it may replace the keys of an earlier copy.
+    ObjectNode request =
+        options.plan.request(new byte[0]).put("overwrite", true).put("with_leases", true);
+    return new StoreImport(
+        from,
+        to,
+        prefix,
+        deletions,
+        source -> {
+          try (WholePlan plan = new WholePlan(cli)) {
+            plan.requireWriter();
+            var _ = plan.check(request, source);
+          }
+        });
   }
 
   /** Makes the checks of an import from etcd, and prints what the import would do. */
@@ -320,7 +342,8 @@ public final class ImportCommand implements Runnable {
         return lines.keys();
       }
       ObjectNode request = options.plan.request(new byte[0]).put("overwrite", true);
-      long leftOut = plan.check(request, lines);
+      long leftOut = plan.check(request, lines::forEach);
+      plan.printLeftOut();
       if (!options.dryRun) {
         try (Interruption _ = Interruption.ofThisThread();
             TaskProgress progress = cli.progress("Import", TaskProgress.Unit.KEYS)) {

@@ -19,8 +19,8 @@ public final class PlanOptions {
   @Option(names = IGNORE_QUOTA, description = IGNORE_QUOTA_HELP)
   boolean ignoresQuota;
 
-  public boolean ignoresQuota() {
-    return ignoresQuota;
+  public boolean withLeases() {
+    return withLeases;
   }
 
   /** Returns the body of {@code POST /plan} for a prefix, to which the caller adds the target. */

@@ -7,7 +7,6 @@ import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.io.Counts;
 import io.raftkv.client.cli.io.Interruption;
 import io.raftkv.client.cli.migrate.KeyState;
-import io.raftkv.client.cli.migrate.raftkv.FileImport;
 import io.raftkv.client.cli.migrate.raftkv.ImportEntry;
 import io.raftkv.client.cli.migrate.raftkv.ImportLimits;
 import io.raftkv.client.cli.transport.CommandChange;
@@ -17,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,24 +86,24 @@ public final class WholePlan implements AutoCloseable {
 
   /** Refuses a key that may not even fit into the request for its plan. */
   private void refuseHuge(KeyState key) {
-    String why = limits == null ? null : limits.sizeReason(key);
-    if (why != null) {
-      throw new CliException(
-          CliException.REFUSED, "the key " + key.name() + " " + why + NOTHING_WRITTEN);
+    if (limits != null) {
+      limits.requireFit(key, NOTHING_WRITTEN);
     }
   }
 
-  /** Checks an export of any size and order, and returns the number of keys that are left out. */
-  public long check(ObjectNode request, FileImport file) {
+  /** Checks keys of any number and order, and returns the number of those that are left out. */
+  public long check(ObjectNode request, Consumer<Consumer<KeyState>> source) {
     PlanPages pages = pages(request, true);
-    file.forEachBatch(
-        keys -> {
-          keys.forEach(this::refuseHuge);
-          var _ = pages.read(ImportEntry.sorted(keys, Map.of()), true);
-        });
-    JsonNode last = finish(pages, pages.read(List.of(), false));
-    printNotes(last, false);
+    List<KeyState> rest =
+        ImportEntry.inBatches(
+            each -> source.accept(((Consumer<KeyState>) this::refuseHuge).andThen(each)),
+            keys -> pages.read(ImportEntry.sorted(keys, Map.of()), true));
+    JsonNode last = finish(pages, pages.read(ImportEntry.sorted(rest, Map.of()), false));
     return last.at("/totals/left_out").asLong();
+  }
+
+  public void printLeftOut() {
+    leftOut.print(cli);
   }
 
   /** Plans and writes some keys of an export that has been checked. */

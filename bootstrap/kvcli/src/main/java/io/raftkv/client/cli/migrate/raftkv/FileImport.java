@@ -14,7 +14,6 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -68,42 +67,15 @@ public final class FileImport {
     return keys;
   }
 
-  void forEach(Consumer<KeyState> each) {
+  public void forEach(Consumer<KeyState> each) {
     read(each, () -> NOTHING_WRITTEN);
-  }
-
-  /** Passes on the keys, as many at a time as fit into a request. */
-  public void forEachBatch(Consumer<List<KeyState>> each) {
-    forEachBatch(each, () -> NOTHING_WRITTEN);
-  }
-
-  private void forEachBatch(Consumer<List<KeyState>> each, Supplier<String> consequence) {
-    List<KeyState> batch = new ArrayList<>();
-    long[] bytes = {0};
-    read(
-        key -> {
-          if (ImportEntry.isFull(batch.size(), bytes[0], key)) {
-            each.accept(batch);
-            batch.clear();
-            bytes[0] = 0;
-          }
-          batch.add(key);
-          bytes[0] += key.bytes();
-        },
-        consequence);
-    if (line != lines) {
-      throw new CliException(
-          CliException.REFUSED,
-          "%s changed during the import, from %s to %s lines; %s keys were written; import it again once it is complete"
-              .formatted(file, lines, line, written));
-    }
-    each.accept(batch);
   }
 
   /** Passes the keys to a writer, and says how to continue if that fails. */
   public void write(Consumer<List<KeyState>> writer, TaskProgress progress) {
+    requireSameLines();
     progress.setTotal(keys);
-    forEachBatch(
+    Consumer<List<KeyState>> counting =
         batch -> {
           try {
             writer.accept(batch);
@@ -113,8 +85,19 @@ public final class FileImport {
           written += batch.size();
           done = line - 1; // the key of this line has not fitted
           progress.setDone(written);
-        },
-        this::howToContinue);
+        };
+    List<KeyState> last = ImportEntry.inBatches(each -> read(each, this::howToContinue), counting);
+    requireSameLines();
+    counting.accept(last);
+  }
+
+  private void requireSameLines() {
+    if (line != lines) {
+      throw new CliException(
+          CliException.REFUSED,
+          "%s changed during the import, from %s to %s lines; %s keys were written; import it again once it is complete"
+              .formatted(file, lines, line, written));
+    }
   }
 
   /** Returns how to continue. Keys with an unknown outcome are written again, without harm. */

@@ -3,14 +3,16 @@ package io.raftkv.client.cli.migrate.raftkv;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.raftkv.client.cli.migrate.KeyState;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * A key of a file, as {@code POST /plan} takes it.
  *
- * @param key has no value if the entry only names a list
+ * @param key has no value if it is to be absent, as the name of a list usually is
  * @param listSeparator the character before the indexes, if the key names a list; otherwise 0
  */
 public record ImportEntry(KeyState key, char listSeparator) {
@@ -32,6 +34,27 @@ public record ImportEntry(KeyState key, char listSeparator) {
     return List.copyOf(all.values());
   }
 
+  /**
+   * Passes on the keys of a source, as many at a time as fit into a request. Returns the last ones
+   * instead.
+   */
+  public static List<KeyState> inBatches(
+      Consumer<Consumer<KeyState>> source, Consumer<List<KeyState>> each) {
+    List<KeyState> batch = new ArrayList<>();
+    long[] bytes = {0};
+    source.accept(
+        key -> {
+          if (isFull(batch.size(), bytes[0], key)) {
+            each.accept(batch);
+            batch.clear();
+            bytes[0] = 0;
+          }
+          batch.add(key);
+          bytes[0] += key.bytes();
+        });
+    return batch;
+  }
+
   /** Returns whether a request with so many entries and bytes has no room for the next key. */
   public static boolean isFull(int count, long bytes, KeyState next) {
     return count == COUNT_MAX || (count > 0 && bytes + next.bytes() > BYTES_MAX);
@@ -42,9 +65,11 @@ public record ImportEntry(KeyState key, char listSeparator) {
     ByteString value = key.value();
     if (value != null) {
       json.put("value_base64", value.toByteArray());
+    } else {
+      json.put("absent", true);
     }
-    if (key.ttlMillis() > 0) {
-      json.put("ttl", key.ttlMillis());
+    if (key.isTemporary()) { // a lease needs as much memory as a time to live
+      json.put("ttl", Math.max(1, key.ttlMillis()));
     }
     if (listSeparator != 0) {
       json.put("list", String.valueOf(listSeparator));

@@ -1,6 +1,5 @@
 package io.raftkv.client.cli.migrate.raftkv;
 
-import com.google.protobuf.ByteString;
 import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.migrate.CopySource;
 import io.raftkv.client.cli.migrate.KeyScan;
@@ -14,38 +13,53 @@ public final class StoreImport implements Mirror.Preparation {
   private final CopySource from;
   private final RaftKvStore to;
   private final String prefix;
-  private final boolean deletes;
-  private final boolean ignoresQuota;
+  private final Deletions deletions;
+  private final Consumer<Consumer<Consumer<KeyState>>> plan;
   private final SeenKeys present = new SeenKeys();
   private long revision;
   private long keys;
 
+  /** The keys that go if they have the prefix, and the source does not have them. */
+  public enum Deletions {
+    NONE,
+    WITHOUT_LEASE,
+    ALL_BUT_LOCKS
+  }
+
   /**
    * Creates the steps.
    *
-   * @param deletes whether to delete the keys with the prefix that the source does not have
+   * @param plan lets the server plan the writes of a source, and fails if it would refuse one
    */
   public StoreImport(
-      CopySource from, RaftKvStore to, String prefix, boolean deletes, boolean ignoresQuota) {
+      CopySource from,
+      RaftKvStore to,
+      String prefix,
+      Deletions deletions,
+      Consumer<Consumer<Consumer<KeyState>>> plan) {
     this.from = from;
     this.to = to;
     this.prefix = prefix;
-    this.deletes = deletes;
-    this.ignoresQuota = ignoresQuota;
+    this.deletions = deletions;
+    this.plan = plan;
   }
 
   @Override
   public long check(StepProgress progress) {
-    keys = new ImportCheck(to, ignoresQuota).run(each -> read(each, progress), prefix, deletes);
-    if (deletes) { // the caller may be allowed to read keys that it may not write
-      long deletions = new ImportCheck(to, true).run(this::forEachDeletion, prefix, false);
-      if (keys == 0 && deletions > 0) {
-        throw new CliException(
-            CliException.REFUSED,
-            "%s has no keys%s, so --delete would delete all %s of RaftKV; check the source, or delete them with kvcli delete --prefix; nothing was written"
-                .formatted(from.name(), prefix.isEmpty() ? "" : " with this prefix", deletions));
-      }
+    if (deletes()) {
+      read(key -> present.add(key.key()), progress);
     }
+    plan.accept(
+        each -> {
+          long deleted = deletes() ? forEachDeletion(each) : 0; // first, as in the copy
+          if (keys == 0 && deleted > 0) {
+            throw new CliException(
+                CliException.REFUSED,
+                "%s has no keys%s, so --delete would delete all %s of RaftKV; check the source, or delete them with kvcli delete --prefix; nothing was written"
+                    .formatted(from.name(), prefix.isEmpty() ? "" : " with this prefix", deleted));
+          }
+          read(each, progress);
+        });
     return revision;
   }
 
@@ -53,13 +67,8 @@ public final class StoreImport implements Mirror.Preparation {
     KeyScan scan = from.scan(prefix, revision);
     revision = scan.revision();
     progress.begin("Check", scan.total());
-    for (long done = 1; scan.hasNext(); done++) {
-      KeyState key = scan.next();
-      each.accept(key);
-      if (deletes) {
-        var _ = present.add(key.key());
-      }
-      progress.setDone(done);
+    for (keys = 0; scan.hasNext(); progress.setDone(++keys)) {
+      each.accept(scan.next());
     }
   }
 
@@ -69,16 +78,17 @@ public final class StoreImport implements Mirror.Preparation {
 
   @Override
   public boolean deletes() {
-    return deletes;
+    return deletions != Deletions.NONE;
   }
 
   @Override
   public long forEachDeletion(Consumer<KeyState> each) {
     long count = 0;
     for (KeyScan stored = to.scan(prefix, RaftKvKeys.LATEST); stored.hasNext(); ) {
-      ByteString key = stored.next().key();
-      if (!present.contains(key)) {
-        each.accept(KeyState.absent(key));
+      KeyState key = stored.next();
+      boolean mayGo = key.lease() == 0 || (deletions == Deletions.ALL_BUT_LOCKS && !key.isOfLock());
+      if (mayGo && !present.contains(key.key())) {
+        each.accept(KeyState.absent(key.key()));
         count++;
       }
     }

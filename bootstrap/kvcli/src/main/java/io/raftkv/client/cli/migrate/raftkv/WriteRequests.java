@@ -44,10 +44,7 @@ final class WriteRequests {
   }
 
   private void add(KeyState key) {
-    String rejectionReason = limits.rejectionReason(key);
-    if (rejectionReason != null) {
-      throw new CliException(CliException.REFUSED, "the key " + key.name() + " " + rejectionReason);
-    }
+    limits.requireFit(key, "");
     byte[] operation = operation(key);
     boolean isBatched =
         key.key().size() <= limits.keyBytes()

@@ -20,6 +20,7 @@ import io.raftkv.client.cli.migrate.etcd.FakeEtcd;
 import io.raftkv.client.cli.migrate.raftkv.RaftKvStore;
 import io.raftkv.client.cli.transport.CannedServer;
 import io.raftkv.client.cli.transport.CannedServer.Reply;
+import io.raftkv.client.cli.transport.EmptyStore;
 import io.raftkv.protocol.etcd.WatchResponse;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -179,6 +180,31 @@ final class EtcdImportTest {
               .filter(each -> each.contains("values=true"))
               .distinct()
               .toList());
+    }
+  }
+
+  @Test
+  void aKeyWithALeaseGoesOnlyOnRequestAndThatOfALockNever() throws IOException {
+    String stored =
+        """
+        {"entries":[{"key":"job/2a","value":"","lease":"000000000000002a"},
+          {"key":"worker","value":"","lease":"000000000000002a"}]}""";
+    try (FakeEtcd etcd = new FakeEtcd().with("a", "1", 0);
+        CannedServer server = CannedServer.http("127.0.0.1", stored)) {
+      String command = "import --dry-run --delete --from-etcd " + etcd.url();
+      assertTrue(
+          cli(server, command.split(" ")).out().endsWith("imported\n0 keys would be deleted\n"));
+      String out = cli(server, (command + " --with-leases").split(" ")).out();
+      assertTrue(out.endsWith("imported\nonly in RaftKV: worker\n1 keys would be deleted\n"), out);
+      assertEquals(
+          "[{\"key_base64\":\"YQ==\",\"value_base64\":\"MQ==\"},{\"key_base64\":\"d29ya2Vy\",\"absent\":true}]",
+          EmptyStore.bodyOf(
+                  server.requests().stream()
+                      .filter(each -> each.startsWith("POST /plan"))
+                      .toList()
+                      .getLast())
+              .path("entries")
+              .toString());
     }
   }
 
