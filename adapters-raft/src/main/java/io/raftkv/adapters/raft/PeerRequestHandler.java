@@ -205,9 +205,16 @@ final class PeerRequestHandler implements PeerHandler {
     return clusterId != null && clusterId.equals(identity.clusterId());
   }
 
+  /**
+   * The leader counts a term for the member whom it knows at the address, so no other may answer.
+   */
   private long term(UUID clusterId) {
     Replica replica = current.get();
-    return replica == null || !isOurCluster(clusterId) ? -1 : replica.confirmingTerm();
+    return replica == null
+            || !isOurCluster(clusterId)
+            || replica.members().hasOtherAt(identity.address(), identity.nodeId())
+        ? -1
+        : replica.confirmingTerm();
   }
 
   @Override

@@ -198,4 +198,9 @@ public record Members(
   private static boolean isMajority(Set<String> voters, Predicate<String> holds) {
     return 2 * voters.stream().filter(holds).count() > voters.size();
   }
+
+  /** Returns whether the address is that of a member with another name. */
+  public boolean hasOtherAt(String address, String nodeId) {
+    return !address.equals(address(nodeId)) && all().containsValue(address);
+  }
 }

@@ -121,6 +121,11 @@ public final class RaftRpcHandler {
     GuardedReplica replica = caller.isForeign() ? null : groups.guarded(group);
     if (replica == null) {
       sink.refuse("this node takes no part in " + group + " now");
+    } else if (!replica.server().getId().toByteString().equals(header.getReplyId())) {
+      // This node has another member's address. Ratis would answer, and be counted for that member.
+      sink.refuse(
+          "this is " + replica.server().getId() + ", not " + header.getReplyId().toStringUtf8());
+      return null;
     }
     return replica;
   }

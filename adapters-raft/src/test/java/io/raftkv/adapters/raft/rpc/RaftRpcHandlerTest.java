@@ -47,6 +47,7 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
@@ -64,6 +65,7 @@ import org.junit.jupiter.api.Test;
  */
 final class RaftRpcHandlerTest {
   private static final RaftGroupId GROUP = RaftGroupId.valueOf(new UUID(3, 4));
+  private static final RaftPeerId SELF = RaftPeerId.valueOf("n3");
   private static final long SECONDS = 30;
   private static final long TERM = 2;
   private static final long ENTRY = 7;
@@ -98,6 +100,7 @@ final class RaftRpcHandlerTest {
     when(info.getCurrentTerm()).thenAnswer(_ -> term.get());
     when(info.getLastAppliedIndex()).thenAnswer(_ -> appliedIndex.get());
     when(division.getInfo()).thenReturn(info);
+    when(server.getId()).thenReturn(SELF);
     RaftPeer member = RaftPeer.newBuilder().setId("n1").build();
     RaftConfiguration members = mock(RaftConfiguration.class, _ -> member);
     when(division.getRaftConf()).thenReturn(members);
@@ -157,6 +160,7 @@ final class RaftRpcHandlerTest {
   private RaftRpcRequestProto.Builder header() {
     return RaftRpcRequestProto.newBuilder()
         .setCallId(callIds.incrementAndGet())
+        .setReplyId(SELF.toByteString())
         .setRequestorId(ByteString.copyFromUtf8("n1"))
         .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(GROUP.toByteString()));
   }
@@ -340,11 +344,7 @@ final class RaftRpcHandlerTest {
   @Test
   void aNodeThatHasNotHeardFromThisOneGetsNoVoteButMayHandOverToIt() throws IOException {
     var stranger = new TimelineCheck.Caller(null, false, false);
-    RaftRpcRequestProto header =
-        RaftRpcRequestProto.newBuilder()
-            .setRequestorId(ByteString.copyFromUtf8("n1"))
-            .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(GROUP.toByteString()))
-            .build();
+    RaftRpcRequestProto header = header().build();
     var vote = RequestVoteRequestProto.newBuilder().setServerRequest(header).build();
     var handover = StartLeaderElectionRequestProto.newBuilder().setServerRequest(header).build();
     when(server.startLeaderElection(any()))
@@ -356,6 +356,22 @@ final class RaftRpcHandlerTest {
 
     verify(server, never()).requestVote(any());
     verify(server).startLeaderElection(handover);
+  }
+
+  /** The sender would count one member for another whose address it has taken. */
+  @Test
+  void aMessageForAnotherMemberDoesNotReachTheReplica() {
+    when(server.getId()).thenReturn(RaftPeerId.valueOf("n2"));
+    var vote = RequestVoteRequestProto.newBuilder().setServerRequest(header()).build();
+    for (var reply :
+        List.of(
+            append(connect(), true), connect().requestVote(vote, Duration.ofSeconds(SECONDS)))) {
+      String refusal =
+          assertThrows(ExecutionException.class, () -> reply.get(SECONDS, TimeUnit.SECONDS))
+              .toString();
+      assertTrue(refusal.endsWith("this is n2, not n3"), refusal);
+    }
+    assertEquals(0, calls.get());
   }
 
   @Test
