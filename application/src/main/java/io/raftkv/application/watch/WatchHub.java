@@ -44,6 +44,7 @@ public final class WatchHub implements PermittedWatches {
   private final ReadGate gate;
   private final LongSupplier nanoTime;
   private final BooleanSupplier open;
+  private volatile BooleanSupplier hasLeader = () -> true;
   private final ScheduledExecutorService executor;
   private final AtomicBoolean woken = new AtomicBoolean();
   private final WatchObserver observer;
@@ -75,6 +76,11 @@ public final class WatchHub implements PermittedWatches {
     this.observer = observer;
     this.open = open;
     this.executor = executor;
+  }
+
+  /** Sets when the node hears of new changes. At other times, quiet watches get no progress. */
+  public void reportProgressWhile(BooleanSupplier following) {
+    hasLeader = following;
   }
 
   /** Starts to check the watches at intervals, even while nothing is published. */
@@ -134,7 +140,12 @@ public final class WatchHub implements PermittedWatches {
   private void tick() {
     if (loop.count() > 0) {
       Refusal unavailableReason = gate.unavailableReason();
-      execute(() -> loop.tick(unavailableReason));
+      boolean isCutOff = !hasLeader.getAsBoolean();
+      execute(
+          () -> {
+            loop.cutOff(isCutOff);
+            loop.tick(unavailableReason);
+          });
     }
   }
 

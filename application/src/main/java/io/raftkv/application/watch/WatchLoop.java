@@ -63,6 +63,7 @@ final class WatchLoop {
   private volatile int count;
   private long spent; // on catching up, since other tasks last had the thread
   private boolean isTurnScheduled;
+  private boolean isCutOff;
   private long dispatched; // up to here, each change of a synced watch is delivered or due
   private long dispatchedAtTick;
   private long keptAfter; // open watches get later changes even if they are compacted
@@ -91,6 +92,13 @@ final class WatchLoop {
   /** Returns the number of watches. Any thread may call this method. */
   int count() {
     return count;
+  }
+
+  /**
+   * Sets whether the store may have changes that this node lacks. Quiet watches then hear nothing.
+   */
+  void cutOff(boolean now) {
+    isCutOff = now;
   }
 
   void begin(Subscription watch) {
@@ -444,7 +452,7 @@ final class WatchLoop {
     }
     reportRequestedProgress(watch);
     if (watch.state() == Subscription.State.SYNCED) {
-      if (watch.isQuiet(now) && watch.isReady() && isUpToDate(watch)) {
+      if (!isCutOff && watch.isQuiet(now) && watch.isReady() && isUpToDate(watch)) {
         var _ = deliver(watch, new WatchSignal.Progress(dispatched));
       }
     } else if (isCompacted(watch)) {

@@ -248,6 +248,10 @@ final class WatchLoopTest extends WatchLoopTestCase {
     loop.tick(null);
     assertEquals(1, watcher.delivered.size());
     nanos = Duration.ofSeconds(11).toNanos();
+    loop.cutOff(true);
+    loop.tick(null);
+    assertEquals(1, watcher.delivered.size(), "a node without a leader may lack changes");
+    loop.cutOff(false);
     loop.tick(null);
     assertEquals(new WatchSignal.Progress(2), watcher.last());
     loop.tick(null);
