@@ -50,13 +50,13 @@ public final class AsyncLeases {
     long began = System.nanoTime();
     CompletableFuture<Optional<Lease>> lease =
         renew(id, state -> new Lease(core, deadline, LeaseTimes.of(state, began)));
-    var unused = lease.thenAccept(found -> found.ifPresent(Lease::start));
+    var unused = ClientFuture.own(lease).thenAccept(found -> found.ifPresent(Lease::start));
     return lease;
   }
 
   /** Starts the renewals only if the caller gets the lease, and can close it. */
   private static CompletableFuture<Lease> started(CompletableFuture<Lease> lease) {
-    var unused = lease.thenAccept(Lease::start);
+    var unused = ClientFuture.own(lease).thenAccept(Lease::start);
     return lease;
   }
 

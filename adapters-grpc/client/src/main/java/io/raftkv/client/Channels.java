@@ -44,7 +44,7 @@ final class Channels {
    * @throws IllegalArgumentException if a file of the TLS settings is missing or invalid
    */
   static List<Endpoint> open(ClientSettings settings, ClientThreads threads) {
-    Executor executor = threads.callbacks();
+    Executor executor = threads::execute;
     LocalTransport local = settings.local();
     if (local != null) {
       List<ClientInterceptor> interceptors =

@@ -8,6 +8,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,12 @@ final class ClientCore {
   private static final int WAITING_WRITES_MAX = 10_000;
   private static final long CLOSE_SECONDS_MAX = 5;
   private static final Duration RECOVERY_PERIOD = Duration.ofSeconds(2);
+
+  /** The time for which the closing waits for the revocations of leases. */
+  private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(2);
+
+  private static final Set<String> UNEXPLAINED =
+      Set.of(RaftKvException.DEADLINE_EXCEEDED, "no_leader", "recovering", "timeout");
 
   /** A call or a watch that ends when the client is closed. */
   interface Pending {
@@ -33,7 +40,8 @@ final class ClientCore {
   private final LeaseRenewals renewals = new LeaseRenewals(this);
   private final SharedPuts sharedPuts = new SharedPuts(this);
   private final SpareLeases spareLeases = new SpareLeases(this);
-  private final Losses losses = new Losses();
+  private final LockLeases lockLeases = new LockLeases();
+  private final Losses losses;
   private final Router router = new Router(this);
   private final NearestEndpoint nearest = new NearestEndpoint(this);
   private final WriteWindow window = new WriteWindow(WAITING_WRITES_MAX);
@@ -44,7 +52,10 @@ final class ClientCore {
 
   ClientCore(ClientSettings settings) {
     this.settings = settings;
-    this.threads = new ClientThreads("raftkv-" + settings.name(), settings.executor());
+    this.threads =
+        new ClientThreads(
+            "raftkv-" + settings.name(), settings.executor(), !settings.interceptors().isEmpty());
+    this.losses = new Losses(threads);
     CredentialSource.Login given = settings.credentials().login();
     this.login = given == null ? null : new LoginSession(this, given);
     this.clientId = settings.name() + "-" + UUID.randomUUID().toString().replace("-", "");
@@ -107,6 +118,10 @@ final class ClientCore {
     return spareLeases;
   }
 
+  LockLeases lockLeases() {
+    return lockLeases;
+  }
+
   WriteWindow window() {
     return window;
   }
@@ -122,7 +137,7 @@ final class ClientCore {
       return session.token().thenApply(token -> CredentialSource.token(token).headers());
     }
     return credentials.isSupplied()
-        ? CompletableFuture.supplyAsync(credentials::headers, threads::execute)
+        ? CompletableFuture.supplyAsync(credentials::headers, threads::executeBlocking)
         : CompletableFuture.completedFuture(credentials.headers());
   }
 
@@ -142,6 +157,12 @@ final class ClientCore {
     }
     session.dropToken(CredentialSource.tokenIn(headers));
     return true;
+  }
+
+  /** Returns the text of a failure, with what the member in this process knows of its cause. */
+  String explained(String code, String why) {
+    String cause = UNEXPLAINED.contains(code) ? settings.localTrouble().get() : "";
+    return cause.isEmpty() ? why : why + "; the member is not ready: " + cause;
   }
 
   RequestId requestId(long sequence) {
@@ -169,13 +190,26 @@ final class ClientCore {
     return closed;
   }
 
-  /** Ends all calls, watches, connections and threads. Blocks for five seconds at most. */
+  /** Returns whether the application has begun to close the client. Calls may still work. */
+  boolean isClosing() {
+    return lockLeases.isClosed();
+  }
+
+  /**
+   * Releases all locks, and ends all calls, watches, connections and threads. Blocks for five
+   * seconds at most.
+   */
   void close() {
     if (closed) {
       return;
     }
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(CLOSE_SECONDS_MAX);
-    spareLeases.close();
+    AsyncLeases leases = new AsyncLeases(this, RELEASE_TIMEOUT);
+    CompletableFuture<?>[] revocations =
+        Stream.concat(lockLeases.close().stream(), spareLeases.close().stream())
+            .map(id -> ClientFuture.own(leases.revoke(id)))
+            .toArray(CompletableFuture<?>[]::new);
+    Blocking.awaitEnd(CompletableFuture.allOf(revocations), RELEASE_TIMEOUT);
     closed = true;
     pending.forEach(Pending::clientClosed);
     router.close();

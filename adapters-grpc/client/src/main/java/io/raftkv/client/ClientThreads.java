@@ -10,104 +10,129 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The threads of a client: a timer, and an executor for callbacks. */
+/**
+ * The threads of a client. One platform thread handles all timers and responses. It runs no
+ * callback of the application, and does not even pass one to the application's executor, which may
+ * block or run the task at once.
+ */
 final class ClientThreads {
-  private final ScheduledThreadPoolExecutor timer;
-  private final @Nullable ExecutorService own;
+  private final ScheduledThreadPoolExecutor loop;
+  private final ThreadFactory factory;
+  private final ExecutorService pool;
+  private final Executor events;
   private final Executor callbacks;
 
-  ClientThreads(String name, @Nullable Executor callbacks) {
-    timer = new ScheduledThreadPoolExecutor(1, task -> daemon(task, name + "-timer"));
-    timer.setRemoveOnCancelPolicy(true);
-    if (callbacks == null) {
-      own = callbackThreads(name);
-      this.callbacks = own;
-    } else {
-      own = null;
-      this.callbacks = callbacks;
-    }
-  }
-
-  private static Thread daemon(Runnable task, String name) {
-    Thread thread = new Thread(task, name);
-    thread.setDaemon(true);
-    return thread;
-  }
-
   /**
-   * Creates an executor with a virtual thread for each task. Java has these threads from version 21
-   * on, and the client is compiled for Java 17. There, the executor reuses platform threads.
+   * Creates the threads. They get the group and class loader of this thread, whichever thread needs
+   * them later.
+   *
+   * @param given the application's executor; null if it has none
+   * @param eventsMayBlock whether responses pass code of the application, such as interceptors
    */
-  private static ExecutorService callbackThreads(String name) {
+  ClientThreads(String name, @Nullable Executor given, boolean eventsMayBlock) {
+    ThreadGroup group = Thread.currentThread().getThreadGroup();
+    ClassLoader loader = Thread.currentThread().getContextClassLoader();
+    Function<String, ThreadFactory> named =
+        suffix ->
+            task -> {
+              Thread thread = new Thread(group, task, name + suffix, 0, false);
+              thread.setDaemon(true);
+              thread.setContextClassLoader(loader);
+              return thread;
+            };
+    loop = new ScheduledThreadPoolExecutor(1, named.apply("-events"));
+    loop.setRemoveOnCancelPolicy(true);
+    loop.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    factory = named.apply("-task");
+    pool = Executors.newCachedThreadPool(factory);
+    events = eventsMayBlock ? pool : loop;
+    Executor virtual = given == null ? virtualThreads(name) : null;
+    callbacks = given != null ? through(given) : virtual != null ? virtual : this::executeBlocking;
+  }
+
+  /** Returns null before Java 21. The client is compiled for Java 17. */
+  private static @Nullable Executor virtualThreads(String name) {
     try {
       Class<?> builder = Class.forName("java.lang.Thread$Builder");
       Object virtual = Thread.class.getMethod("ofVirtual").invoke(null);
       Object named =
           builder.getMethod("name", String.class, long.class).invoke(virtual, name + "-", 0L);
-      return (ExecutorService)
-          Executors.class
-              .getMethod("newThreadPerTaskExecutor", ThreadFactory.class)
-              .invoke(null, builder.getMethod("factory").invoke(named));
+      ThreadFactory threads = (ThreadFactory) builder.getMethod("factory").invoke(named);
+      return task -> threads.newThread(task).start();
     } catch (ReflectiveOperationException olderJava) {
-      AtomicLong number = new AtomicLong();
-      return Executors.newCachedThreadPool(
-          task -> daemon(task, name + "-" + number.getAndIncrement()));
+      return null;
     }
   }
 
-  /** Returns the executor for callbacks. They are code of the application and may block. */
+  /** A callback that the executor rejects still runs, since its future must complete. */
+  private Executor through(Executor given) {
+    return task -> handOver(given, task, rejected -> task.run());
+  }
+
+  /** Passes a task to an executor of the application, from a thread that may block. */
+  void handOver(Executor given, Runnable task, Consumer<RuntimeException> rejected) {
+    executeBlocking(
+        () -> {
+          try {
+            given.execute(task);
+          } catch (RuntimeException why) {
+            rejected.accept(why);
+          }
+        });
+  }
+
+  /** Returns the executor for callbacks of the application. It neither blocks nor rejects. */
   Executor callbacks() {
     return callbacks;
   }
 
-  /** Runs the task soon on another thread, or on this thread if the others have ended. */
+  /** Runs a task that may block on a platform thread, which waits for no other task. */
+  void executeBlocking(Runnable task) {
+    try {
+      pool.execute(task);
+    } catch (RejectedExecutionException ended) {
+      factory.newThread(task).start();
+    }
+  }
+
+  /**
+   * Soon runs a task of the client that does not block; on this thread once the client has ended.
+   */
   void execute(Runnable task) {
     try {
-      callbacks.execute(task);
+      events.execute(task);
     } catch (RejectedExecutionException ended) {
       task.run();
     }
   }
 
-  /**
-   * Runs a task that does not block soon, on a thread of the client itself: the application's
-   * executor may be busy. Does nothing if the client is closed.
-   */
-  void executeOwn(Runnable task) {
-    try {
-      (own == null ? timer : own).execute(task);
-    } catch (RejectedExecutionException ended) {
-      return; // the closing has ended all calls
-    }
-  }
-
-  /** Runs the task after a delay, unless the client is closed by then. */
+  /** Works as {@link #execute} after a delay, unless the client is closed by then. */
   Future<?> after(Duration delay, Runnable task) {
     try {
-      return timer.schedule(() -> execute(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+      Runnable due = events.equals(loop) ? task : () -> execute(task);
+      return loop.schedule(due, delay.toNanos(), TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException ended) {
       return CompletableFuture.completedFuture(null);
     }
   }
 
-  /** Runs the task again and again on the timer's thread. The task must neither block nor throw. */
+  /** Runs the task again and again. The task must neither block nor throw. */
   Future<?> every(Duration interval, Runnable task) {
     try {
-      return timer.scheduleWithFixedDelay(
+      return loop.scheduleWithFixedDelay(
           task, interval.toNanos(), interval.toNanos(), TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException ended) {
       return CompletableFuture.completedFuture(null);
     }
   }
 
-  /** Accepts no further tasks. Running tasks may finish. */
+  /** Drops all timers. Tasks that are due still run. */
   void end() {
-    timer.shutdownNow();
-    if (own != null) {
-      own.shutdown();
-    }
+    loop.shutdown();
+    pool.shutdown();
   }
 }

@@ -107,7 +107,7 @@ final class InterceptedCall<Q, R> extends ClientCall<Q, R> {
       failure = status;
       ClientCall<?, ?> underWay = started;
       if (underWay == null) {
-        interceptors.callbacks().execute(() -> close(status, new Metadata()));
+        interceptors.events().execute(() -> close(status, new Metadata()));
       } else {
         underWay.cancel("an interceptor failed", null); // only its end shows whether it was sent
       }

@@ -12,9 +12,9 @@ import java.util.concurrent.Executor;
 /**
  * The application's gRPC interceptors, combined into one. The first is the outermost.
  *
- * @param callbacks the executor of the channel's events
+ * @param events the executor of the channel's events
  */
-record Interceptors(List<ClientInterceptor> all, Executor callbacks) implements ClientInterceptor {
+record Interceptors(List<ClientInterceptor> all, Executor events) implements ClientInterceptor {
   private static final Context.Key<Boolean> FORKED = Context.key("raftkv-forked");
 
   /**

@@ -5,6 +5,7 @@ import io.raftkv.protocol.v1.LeaderElectionGrpc;
 import io.raftkv.protocol.v1.ProclaimRequest;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * An election, which one client at a time wins. It is a {@link Lock} whose holder shows a value to
@@ -29,19 +30,44 @@ public final class LeaderElection {
   }
 
   /**
-   * Waits until this client leads. Closing the result ends the leadership.
+   * Waits until this client leads, also through outages of the store. Closing the result ends the
+   * leadership.
    *
    * @param value what others see while this client leads
    */
   public HeldLock campaign(String value) {
-    return tryCampaign(value, Duration.ofNanos(Long.MAX_VALUE)).orElseThrow();
+    return tryCampaign(value, Lock.UNLIMITED).orElseThrow();
+  }
+
+  /**
+   * Enters the election until the result is closed, and again after each leadership. Does not
+   * block.
+   *
+   * @param value what others see while this client leads
+   */
+  public Candidate stand(String value, LeaderListener listener) {
+    return new Candidate(core, deadline, lock, value, listener).start();
   }
 
   /** Campaigns as {@link #campaign} does, but gives up after this time. */
   public Optional<HeldLock> tryCampaign(String value, Duration timeout) {
-    Optional<HeldLock> leadership = lock.acquire(ByteSequence.utf8(value), timeout);
-    leadership.ifPresent(HeldLock::endLeaseAtRelease); // others see it, and may attach keys
-    return leadership;
+    long began = System.nanoTime();
+    while (true) {
+      try {
+        Duration left = Duration.ofNanos(Lock.nanosOf(timeout) - (System.nanoTime() - began));
+        Optional<HeldLock> leadership = lock.acquire(ByteSequence.utf8(value), left);
+        leadership.ifPresent(HeldLock::endLeaseAtRelease); // others see it, and may attach keys
+        return leadership;
+      } catch (RaftKvException failure) {
+        boolean passes =
+            Lock.TRANSIENT_CODES.contains(failure.code())
+                || failure.code().equals("lease_not_found");
+        if (!passes || System.nanoTime() - began >= Lock.nanosOf(timeout)) {
+          throw failure;
+        }
+        LockSupport.parkNanos(core.settings().retry().initialBackoff().toNanos());
+      }
+    }
   }
 
   /**

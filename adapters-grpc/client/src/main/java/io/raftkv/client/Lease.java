@@ -25,7 +25,7 @@ public final class Lease implements AutoCloseable {
   private final ClientCore core;
   private final Duration deadline;
   private final long id;
-  private final CompletableFuture<RaftKvException> lost;
+  private final ClientFuture<RaftKvException> lost;
   private final ClientCore.Pending pending = this::clientClosed;
 
   private final ReentrantLock lock = new ReentrantLock(); // guards the fields below
@@ -37,14 +37,11 @@ public final class Lease implements AutoCloseable {
 
   /** Creates a lease, whose renewals {@link #start} begins. */
   Lease(ClientCore core, Duration deadline, LeaseTimes times) {
-    this(core, deadline, times, new CompletableFuture<>());
+    this(core, deadline, times, ClientFuture.published(core.threads()));
   }
 
   private Lease(
-      ClientCore core,
-      Duration deadline,
-      LeaseTimes times,
-      CompletableFuture<RaftKvException> lost) {
+      ClientCore core, Duration deadline, LeaseTimes times, ClientFuture<RaftKvException> lost) {
     this.lost = lost;
     this.core = core;
     this.deadline = deadline;
@@ -109,7 +106,7 @@ public final class Lease implements AutoCloseable {
    * executor runs the action, at once if the lease is lost already.
    */
   public void onLost(Consumer<RaftKvException> action) {
-    var unused = lost.thenAcceptAsync(action, core.threads()::execute);
+    var unused = lost.own().thenAcceptAsync(action, core.threads().callbacks());
   }
 
   private void renewAfter(long nanos) {
@@ -226,8 +223,7 @@ public final class Lease implements AutoCloseable {
       return;
     }
     var unused =
-        new AsyncLeases(core, CAUSE_TIMEOUT)
-            .revoke(id)
+        ClientFuture.own(new AsyncLeases(core, CAUSE_TIMEOUT).revoke(id))
             .whenComplete(
                 (revoked, failure) -> {
                   if (revoked != null && revoked.isEmpty()) {
@@ -246,8 +242,9 @@ public final class Lease implements AutoCloseable {
 
   private void lose(RaftKvException why) {
     end();
+    core.lockLeases().remove(this);
     // The future is cancelled if the lease was closed.
-    if (lost.complete(why) && !core.isClosed()) {
+    if (lost.own().complete(why) && !core.isClosing()) {
       core.losses().add("the lease " + Long.toHexString(id), why);
       CallObservation.report(core.settings().observer(), observer -> observer.leaseLost(why));
     }
@@ -285,15 +282,27 @@ public final class Lease implements AutoCloseable {
 
   /** Closes the lease without waiting. The future fails if no server answers. */
   public CompletableFuture<?> closeAsync() {
-    return detach() == null
-        ? CompletableFuture.completedFuture(null)
-        : new AsyncLeases(core, deadline).revoke(id);
+    if (detach() == null) {
+      return CompletableFuture.completedFuture(null);
+    }
+    CompletableFuture<?> revocation = new AsyncLeases(core, deadline).revoke(id);
+    var unused =
+        ClientFuture.own(revocation)
+            .whenComplete((revoked, failure) -> core.lockLeases().remove(this));
+    return revocation;
+  }
+
+  /** Returns a future that completes on a thread of the client when the lease is lost or closed. */
+  CompletableFuture<RaftKvException> ended() {
+    return lost.own();
   }
 
   /** Closes this object, but not the lease in the store. Returns null if it is closed or lost. */
   @Nullable LeaseTimes detach() {
     boolean alive = end();
-    lost.cancel(false);
+    if (lost.own().cancel(false) && !alive) {
+      core.lockLeases().remove(this); // it has expired unnoticed
+    }
     return alive ? times() : null;
   }
 
@@ -303,7 +312,7 @@ public final class Lease implements AutoCloseable {
     return new Lease(core, deadline, LeaseTimes.of(none, System.nanoTime()), lost);
   }
 
-  private void clientClosed() {
+  void clientClosed() {
     lose(
         new RaftKvException(
             RaftKvException.CLOSED,

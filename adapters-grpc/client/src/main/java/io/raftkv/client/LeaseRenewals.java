@@ -86,6 +86,7 @@ final class LeaseRenewals {
         CallSpec.read(LeaseGrpc.getKeepAliveMethod(), request.build(), response -> response);
     var unused =
         RetriedCall.start(core, spec, Duration.ofNanos(timeout))
+            .own()
             .whenComplete((response, failure) -> deliver(leases, sentAt, response, failure));
   }
 

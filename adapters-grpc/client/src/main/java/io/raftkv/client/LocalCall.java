@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A call with one request to a node in this process. The listener never runs on a thread of the
- * node, since it may block. It runs on the client's executor, or on the caller's thread if a unary
- * call has ended during its start.
+ * node. It runs on the client's thread, or on the caller's thread if a unary call has ended during
+ * its start.
  */
 final class LocalCall<Q, R> extends ClientCall<Q, R> implements LocalTransport.Listener {
   private final LocalTransport transport;
@@ -33,7 +33,6 @@ final class LocalCall<Q, R> extends ClientCall<Q, R> implements LocalTransport.L
   private final CallOptions options;
   private final ClientThreads threads;
   private final int messageBytesMax;
-  private final ClassLoader callersLoader = Thread.currentThread().getContextClassLoader();
 
   // Written before the request is sent.
   private Listener<R> listener = new Listener<>() {};
@@ -190,19 +189,7 @@ final class LocalCall<Q, R> extends ClientCall<Q, R> implements LocalTransport.L
       lock.unlock();
     }
     if (begins) {
-      deliverLater();
-    }
-  }
-
-  /** A new thread inherits the class loader of this one, which may be that of the node. */
-  private void deliverLater() {
-    Thread thread = Thread.currentThread();
-    ClassLoader own = thread.getContextClassLoader();
-    thread.setContextClassLoader(callersLoader);
-    try {
       threads.execute(this::deliver);
-    } finally {
-      thread.setContextClassLoader(own);
     }
   }
 

@@ -27,12 +27,12 @@ import java.util.concurrent.TimeUnit;
  * }</pre>
  */
 public final class Lock {
-  private static final Duration TIME_TO_LIVE = Duration.ofSeconds(15);
+  static final Duration TIME_TO_LIVE = Duration.ofSeconds(15);
   private static final Duration REQUEST_MAX = Duration.ofSeconds(5);
-  private static final Duration UNLIMITED = Duration.ofNanos(Long.MAX_VALUE);
+  static final Duration UNLIMITED = Duration.ofNanos(Long.MAX_VALUE);
 
   /** Failures after which another server, or the next leader, may continue the wait. */
-  private static final Set<String> TRANSIENT_CODES =
+  static final Set<String> TRANSIENT_CODES =
       Set.of(
           RaftKvException.UNREACHABLE,
           RaftKvException.CONNECTION_LOST,
@@ -112,11 +112,14 @@ public final class Lock {
   private Optional<HeldLock> acquire(
       Lease lease, ByteSequence value, Duration timeout, long began) {
     boolean held = false;
+    core.lockLeases().add(lease);
     try {
+      requireOpen();
       for (boolean isFirst = true; ; isFirst = false) {
         long left = Math.max(0, nanosOf(timeout) - (System.nanoTime() - began));
         var request = request(lease, value, left);
         LockResponse won = await(request, lease, left).orElse(null);
+        requireOpen();
         if (won != null && !lease.isAlive()) {
           throw new RaftKvException(
               "lease_not_found",
@@ -141,6 +144,17 @@ public final class Lock {
       if (!held) {
         lease.close();
       }
+    }
+  }
+
+  private void requireOpen() {
+    if (core.isClosing()) {
+      throw new RaftKvException(
+          RaftKvException.CLOSED,
+          Outcome.NOT_DONE,
+          "the client was closed",
+          RaftKvException.Facts.NONE,
+          null);
     }
   }
 
@@ -173,11 +187,12 @@ public final class Lock {
         deadline);
   }
 
-  private static Optional<LockResponse> await(
+  private Optional<LockResponse> await(
       CompletableFuture<Optional<LockResponse>> request, Lease lease, long nanosLeft) {
     try {
       return Blocking.of(request);
     } catch (RaftKvException failure) {
+      requireOpen(); // the closing has revoked the lease
       if (nanosLeft > 0 && lease.isAlive() && TRANSIENT_CODES.contains(failure.code())) {
         return Optional.empty();
       }
@@ -207,15 +222,17 @@ public final class Lock {
             CallSpec.repeatable(LockGrpc.getUnlockMethod(), request, Lock::leavesLeaseFree),
             deadline);
     Blocking.awaitEnd(
-        call.exceptionally(failure -> false)
+        call.own()
+            .exceptionally(failure -> false)
             .thenCompose(
                 isFree -> {
                   if (!isFree || call.wasRepeated()) {
-                    return new AsyncLeases(core, deadline).revoke(times.id());
+                    return ClientFuture.own(new AsyncLeases(core, deadline).revoke(times.id()));
                   }
                   core.spareLeases().add(name, times);
                   return CompletableFuture.completedFuture(Optional.empty());
-                }),
+                })
+            .whenComplete((released, failure) -> core.lockLeases().remove(lease)),
         deadline);
   }
 

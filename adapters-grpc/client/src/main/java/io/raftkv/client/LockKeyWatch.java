@@ -18,16 +18,16 @@ final class LockKeyWatch implements WatchListener {
 
   static void start(ClientCore core, Lease lease, Contender holder) {
     Future<?> timer = core.threads().after(DELAY, () -> watch(core, lease, holder));
-    var unused = lease.lost().whenComplete((why, closed) -> timer.cancel(false));
+    var unused = lease.ended().whenComplete((why, closed) -> timer.cancel(false));
   }
 
   private static void watch(ClientCore core, Lease lease, Contender holder) {
     WatchQuery query = WatchQuery.of(KeyRange.key(holder.key())).withInitial().restarting();
-    // The listener never blocks, so it need not wait for the application's executor.
+
     WatchHandle watch =
         WatchSession.start(
             core, query, SignalSink.of(new LockKeyWatch(lease, holder), Runnable::run));
-    var unused = lease.lost().whenComplete((why, closed) -> watch.close());
+    var unused = lease.ended().whenComplete((why, closed) -> watch.close());
   }
 
   @Override

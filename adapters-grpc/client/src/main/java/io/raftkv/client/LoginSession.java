@@ -86,6 +86,7 @@ final class LoginSession {
         CallSpec.anonymous(AccessGrpc.getLoginMethod(), request, response -> response);
     var unused =
         RetriedCall.start(core, spec, core.settings().deadline())
+            .own()
             .whenComplete(
                 (response, failure) -> {
                   if (response != null) {

@@ -1,5 +1,6 @@
 package io.raftkv.client;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 
@@ -60,17 +61,51 @@ public final class RaftKvClient implements BlockingKv, AutoCloseable {
   }
 
   /**
+   * Returns a copy of the keys with a prefix, which follows their changes until it is closed.
+   *
+   * @param decoder converts a value, such as {@code ByteSequence::utf8}. The client's executor runs
+   *     it
+   */
+  public <T> LocalCopy<T> copyOf(String prefix, Decoder<T> decoder) {
+    return LocalCopy.open(core, prefix, decoder);
+  }
+
+  /** Works as {@link #register(String, String, String, Duration)}, with 15 seconds to live. */
+  public Registration register(String prefix, String id, String value) {
+    return register(prefix, id, value, Lock.TIME_TO_LIVE);
+  }
+
+  /**
+   * Keeps the key {@code prefix + id} for as long as this instance lives, and follows the other
+   * keys with the prefix. Does not block.
+   *
+   * @param timeToLive the time after which the key of a dead instance goes
+   * @throws IllegalArgumentException if the id is empty, or the time is not positive
+   */
+  public Registration register(String prefix, String id, String value, Duration timeToLive) {
+    return new Registration(core, async, prefix, id, value, timeToLive).start();
+  }
+
+  /** Returns the counter with this key. No server is asked before the counter is used. */
+  public Counter counter(String key) {
+    return new Counter(async, ByteSequence.utf8(key));
+  }
+
+  /**
    * Watches keys. The client's executor runs the listener.
    *
    * @return the watch, at once; {@link WatchHandle#opened} completes when the watch has begun
    */
   public WatchHandle watch(WatchQuery query, WatchListener listener) {
-    return watch(query, listener, core.threads().callbacks());
+    Executor given = core.settings().executor();
+    return given != null
+        ? watch(query, listener, given)
+        : WatchSession.start(core, query, SignalSink.of(listener, core.threads().callbacks()));
   }
 
   /** Watches keys. The given executor runs the listener, one call at a time. */
   public WatchHandle watch(WatchQuery query, WatchListener listener, Executor executor) {
-    return WatchSession.start(core, query, SignalSink.of(listener, executor));
+    return WatchSession.start(core, query, SignalSink.of(listener, executor, core.threads()));
   }
 
   /**
@@ -82,17 +117,17 @@ public final class RaftKvClient implements BlockingKv, AutoCloseable {
   }
 
   /**
-   * Returns a sentence for each lease, lock and watch that has ended by a failure in the last ten
-   * minutes. The newest comes first, and there are ten at most. For health checks.
+   * Returns a sentence for each failure of a lease, lock, watch or recipe in the last ten minutes.
+   * The newest comes first, and there are ten at most. For health checks.
    */
   public List<String> recentLosses() {
     return core.losses().recent();
   }
 
   /**
-   * Closes the client: ends its watches, fails the calls under way with {@code client_closed}, and
-   * closes its connections and threads. Blocks for five seconds at most, and usually much less.
-   * Closing a closed client does nothing.
+   * Closes the client: releases its locks, ends its recipes and watches, fails the calls under way
+   * with {@code client_closed}, and closes its connections and threads. Blocks for five seconds at
+   * most, and usually much less. Closing a closed client does nothing.
    */
   @Override
   public void close() {

@@ -34,6 +34,7 @@ public final class RaftKvClientBuilder {
   private final List<CredentialSource> credentials = new ArrayList<>();
   private final List<ClientInterceptor> interceptors = new ArrayList<>();
   private @Nullable LocalTransport local;
+  private Supplier<String> localTrouble = () -> "";
   private @Nullable ClientObserver observer;
   private @Nullable TlsOptions tls;
   private Duration deadline = Duration.ofSeconds(10);
@@ -70,6 +71,17 @@ public final class RaftKvClientBuilder {
   public RaftKvClientBuilder local(LocalTransport transport) {
     local = transport;
     return this;
+  }
+
+  /**
+   * Works as {@link #local(LocalTransport)}.
+   *
+   * @param trouble returns why the node is not ready, or an empty text. It must not block
+   */
+  @SuppressWarnings("exports") // only raftkv-member calls it
+  public RaftKvClientBuilder local(LocalTransport transport, Supplier<String> trouble) {
+    localTrouble = trouble;
+    return local(transport);
   }
 
   /** Authenticates calls with an API key. */
@@ -160,10 +172,10 @@ public final class RaftKvClientBuilder {
   }
 
   /**
-   * Sets the executor for code of the application: callbacks of futures, suppliers of tokens, and
-   * listeners of watches that have no executor of their own. By default each task gets a thread of
-   * its own, so that it may block. From Java 21 on, this is a virtual thread. The client does not
-   * shut down a given executor.
+   * Sets the executor for code of the application: callbacks of futures and of recipes, and
+   * listeners of watches that have no executor of their own. No call and no renewal waits for it.
+   * By default each task gets a thread of its own, so that it may block. From Java 21 on, this is a
+   * virtual thread. The client does not shut down a given executor.
    */
   public RaftKvClientBuilder executor(Executor runs) {
     executor = runs;
@@ -244,6 +256,7 @@ public final class RaftKvClientBuilder {
         new ClientSettings(
             local == null ? endpoints.stream().distinct().toList() : List.of(LocalChannel.NAME),
             local,
+            localTrouble,
             credentials.isEmpty() ? CredentialSource.NONE : credentials.get(0),
             tls,
             deadline,

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * first outcome.
  */
 final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
-    extends CompletableFuture<T> implements ClientCore.Pending {
+    extends ClientFuture<T> implements ClientCore.Pending {
   /** The time for which both sites may refuse writes in a planned promotion. */
   private static final Duration PROMOTION = Duration.ofSeconds(2);
 
@@ -58,6 +58,7 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
 
   private RetriedCall(
       ClientCore core, CallSpec<Q, R, T> spec, Duration deadline, ChangeHeaders change) {
+    super(core.threads());
     this.change = change;
     this.core = core;
     this.spec = spec;
@@ -84,6 +85,7 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
     } else {
       call.clientClosed();
     }
+    call.publish();
     return call;
   }
 
@@ -273,7 +275,7 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
   private void succeed(T value) {
     if (end()) {
       observation.ended(null);
-      complete(value);
+      own().complete(value);
       core.unregister(this);
     }
   }
@@ -432,12 +434,14 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
     lock.lock();
     try {
       Exceptions.Report report = new Exceptions.Report(attempts, failures.all(), requestId);
-      exception = Exceptions.exception(code, why, spec.kind(), maybeDone, report, last);
+      exception =
+          Exceptions.exception(
+              code, core.explained(code, why), spec.kind(), maybeDone, report, last);
     } finally {
       lock.unlock();
     }
     observation.ended(exception);
-    completeExceptionally(exception);
+    own().completeExceptionally(exception);
     core.unregister(this);
   }
 
@@ -456,9 +460,10 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
       slot.leave();
     }
     Exceptions.Report unknown = new Exceptions.Report(0, List.of(), null);
-    completeExceptionally(
-        Exceptions.exception(
-            RaftKvException.DEADLINE_EXCEEDED, why, spec.kind(), true, unknown, null));
+    own()
+        .completeExceptionally(
+            Exceptions.exception(
+                RaftKvException.DEADLINE_EXCEEDED, why, spec.kind(), true, unknown, null));
     core.unregister(this);
   }
 

@@ -101,7 +101,7 @@ final class Router {
     GetRoutesRequest request = GetRoutesRequest.newBuilder().setKnownVersion(version).build();
     CallSpec<GetRoutesRequest, GetRoutesResponse, GetRoutesResponse> spec =
         CallSpec.read(KVGrpc.getGetRoutesMethod(), request, table -> table);
-    var unused = RetriedCall.start(core, spec, DEADLINE).thenAccept(this::learn);
+    var unused = RetriedCall.start(core, spec, DEADLINE).own().thenAccept(this::learn);
   }
 
   private void learn(GetRoutesResponse table) {
@@ -150,7 +150,7 @@ final class Router {
               new DirectNode(
                   node.getAddress(),
                   node.getTag(),
-                  Channels.toNode(core.settings(), node.getAddress(), core.threads().callbacks())));
+                  Channels.toNode(core.settings(), node.getAddress(), core.threads()::execute)));
     } catch (IllegalArgumentException unusable) {
       return null; // the client's own endpoints serve these keys
     }

@@ -83,7 +83,7 @@ final class SharedPuts {
       lock.unlock();
     }
     if (isFirst) { // the context of one caller must not cancel the puts of others
-      core.threads().executeOwn(Context.ROOT.wrap(this::sendWaiting));
+      core.threads().execute(Context.ROOT.wrap(this::sendWaiting));
     }
   }
 
@@ -142,7 +142,6 @@ final class SharedPuts {
         .begin(KVGrpc.getPutEachMethod(), request.build(), newest.headers(), nanos);
   }
 
-  /** Ends each put on a thread of its own, since the application's callbacks may block. */
   private void answered(List<Put> puts, PutEachResponse response) {
     for (int i = 0; i < puts.size(); i++) {
       Attempt<PutRequest, PutResponse> attempt = puts.get(i).attempt();
@@ -150,7 +149,7 @@ final class SharedPuts {
           response.getResultsCount() == puts.size()
               ? response.getResults(i)
               : PutEachResponse.Result.getDefaultInstance();
-      core.threads().execute(() -> end(attempt, result));
+      end(attempt, result);
     }
   }
 
@@ -170,7 +169,7 @@ final class SharedPuts {
 
   private void failed(List<Put> puts, AttemptFailure failure) {
     if (failure.maybeDone() || failure.isRetriable(CallKind.WRITE)) {
-      puts.forEach(put -> core.threads().execute(() -> put.attempt().fail(failure)));
+      puts.forEach(put -> put.attempt().fail(failure));
     } else { // the refusal may only be that of the method
       resumesAt = System.nanoTime() + PAUSE_NANOS;
       puts.forEach(Put::sendAlone);

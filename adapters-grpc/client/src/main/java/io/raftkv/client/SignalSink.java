@@ -11,12 +11,28 @@ interface SignalSink {
    *
    * @param taken the callback for the end of the work on the signal. It gets null if the next
    *     signal may come, or the error that ends the watch
-   * @throws java.util.concurrent.RejectedExecutionException if an executor refuses the work, which
-   *     ends the watch
    */
   void accept(WatchSignal signal, Consumer<@Nullable Throwable> taken);
 
-  /** Creates a sink that calls a listener on the threads of an executor. */
+  /**
+   * Creates a sink that calls a listener by an executor of the application, which may reject it.
+   */
+  static SignalSink of(WatchListener listener, Executor given, ClientThreads threads) {
+    return (WatchSignal signal, Consumer<@Nullable Throwable> taken) ->
+        of(listener, task -> threads.handOver(given, task, why -> taken.accept(new Rejected(why))))
+            .accept(signal, taken);
+  }
+
+  /** The failure of a sink whose executor takes no more tasks. */
+  final class Rejected extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    Rejected(RuntimeException why) {
+      super("the executor takes no more tasks", why);
+    }
+  }
+
+  /** Creates a sink that calls a listener by an executor that neither blocks nor rejects. */
   static SignalSink of(WatchListener listener, Executor executor) {
     return (signal, taken) ->
         executor.execute(
@@ -24,7 +40,7 @@ interface SignalSink {
               Throwable failure = null;
               try {
                 deliver(listener, signal);
-              } catch (RuntimeException | Error thrown) {
+              } catch (Throwable thrown) {
                 failure = thrown; // it fails the future of the watch
               }
               taken.accept(failure);

@@ -6,7 +6,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -21,9 +20,6 @@ final class SpareLeases {
 
   /** The age of a lease, in times to live, from which it is not kept. An idle client has none. */
   static final int LIVES_MAX = 20;
-
-  /** The time for which the closing of a client waits for the revocations. */
-  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
   private final ClientCore core;
   private final ReentrantLock lock = new ReentrantLock(); // guards the fields below
@@ -99,22 +95,16 @@ final class SpareLeases {
         .add(times.id(), timeout, (sentAt, state) -> add(name, times.renewed(state, sentAt)));
   }
 
-  /** Revokes all spare leases. Blocks for a second at most. */
-  void close() {
-    List<Spare> all;
+  /** Keeps no further leases, and returns the ids to revoke. */
+  List<Long> close() {
     lock.lock();
     try {
       isClosed = true;
-      all = List.copyOf(spares);
+      List<Long> ids = spares.stream().map(spare -> spare.times().id()).toList();
       spares.clear();
+      return ids;
     } finally {
       lock.unlock();
     }
-    AsyncLeases leases = new AsyncLeases(core, CLOSE_TIMEOUT);
-    CompletableFuture<?>[] revocations =
-        all.stream()
-            .map(spare -> leases.revoke(spare.times().id()))
-            .toArray(CompletableFuture<?>[]::new);
-    Blocking.awaitEnd(CompletableFuture.allOf(revocations), CLOSE_TIMEOUT);
   }
 }

@@ -26,7 +26,7 @@ public final class WatchCursor implements AutoCloseable {
     WatchCursor cursor = new WatchCursor();
     WatchHandle handle = WatchSession.start(core, query, cursor::accept);
     cursor.handle(handle);
-    var unused = handle.done().whenComplete((end, failure) -> cursor.end());
+    var unused = ClientFuture.own(handle.done()).whenComplete((end, failure) -> cursor.end());
     return cursor;
   }
 

@@ -2,7 +2,8 @@ package io.raftkv.client;
 
 /**
  * A listener for the signals of a watch. Calls do not overlap. A call may take its time: until it
- * returns, the client reads nothing more from the server. An exception from a call ends the watch.
+ * returns, the client reads nothing more from the server. An exception from a call ends the watch,
+ * unless that is {@linkplain WatchQuery#restarting restarting}.
  */
 @FunctionalInterface
 public interface WatchListener {

@@ -92,7 +92,8 @@ public final class WatchQuery {
   /**
    * Returns a copy that starts again with the current keys if changes were lost. The watch then
    * reports {@link WatchSignal.Compacted} and {@link WatchSignal.Initial}. Without this setting,
-   * the watch ends with the error {@code compacted}.
+   * the watch ends with the error {@code compacted}. If the listener throws, the watch also starts
+   * again, after a pause, and reports only {@link WatchSignal.Initial}.
    */
   public WatchQuery restarting() {
     return new WatchQuery(range, startRevision, types, initial, previous, true, progressInterval);

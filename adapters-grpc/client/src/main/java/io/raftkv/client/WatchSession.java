@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -25,8 +24,8 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
   private final ClientCore core;
   private final WatchQuery query;
   private final SignalSink sink;
-  private final CompletableFuture<Long> opened = new CompletableFuture<>();
-  private final CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
+  private final ClientFuture<Long> opened;
+  private final ClientFuture<@Nullable Void> done;
   private final Backoff backoff;
   private final CallObservation observation;
 
@@ -47,6 +46,8 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
     this.core = core;
     this.query = query;
     this.sink = sink;
+    this.opened = ClientFuture.published(core.threads());
+    this.done = ClientFuture.published(core.threads());
     this.backoff = new Backoff(core.settings().retry());
     this.observation = CallObservation.start(core.settings(), KVGrpc.getWatchMethod());
     this.position = new WatchPosition(query);
@@ -168,29 +169,55 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
       return;
     }
     if (signal instanceof WatchSignal.Opened start) {
-      opened.complete(start.revision());
+      opened.own().complete(start.revision());
     }
     deliver(signal, () -> signalHandled(from));
   }
 
   private void deliver(WatchSignal signal, Runnable then) {
+    sink.accept(
+        signal,
+        failure -> {
+          if (failure == null) {
+            then.run();
+          } else if (failure instanceof SignalSink.Rejected) {
+            end(
+                clientError(
+                    RaftKvException.LISTENER_FAILED,
+                    String.valueOf(failure.getMessage()),
+                    failure.getCause()));
+          } else if (query.isRestarting()) {
+            restartAfter(failure);
+          } else {
+            end(
+                clientError(
+                    RaftKvException.LISTENER_FAILED, "the listener threw " + failure, failure));
+          }
+        });
+  }
+
+  /** Begins again with the current keys, since the listener may have missed a part of a signal. */
+  private void restartAfter(Throwable thrown) {
+    WatchAttempt last;
+    lock.lock();
     try {
-      sink.accept(
-          signal,
-          failure -> {
-            if (failure == null) {
-              then.run();
-            } else {
-              end(
-                  clientError(
-                      RaftKvException.LISTENER_FAILED, "the listener threw " + failure, failure));
-            }
-          });
-    } catch (RejectedExecutionException refused) {
-      end(
-          clientError(
-              RaftKvException.LISTENER_FAILED, "the executor takes no more tasks", refused));
+      if (ended) {
+        return;
+      }
+      last = stream;
+      stream = null;
+      pendingFailure = null;
+      sinkBusy = false;
+      position.restart();
+    } finally {
+      lock.unlock();
     }
+    if (last != null) {
+      last.cancel();
+    }
+    core.losses().note("a watch begins again, since its listener threw " + thrown, thrown);
+    observation.retried(RaftKvException.LISTENER_FAILED);
+    connectAfter(core.settings().retry().maxBackoff());
   }
 
   /** Continues when the sink has handled a signal. */
@@ -364,14 +391,14 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
     core.unregister(this);
     observation.ended(failure);
     if (failure == null) {
-      opened.cancel(false);
-      done.complete(null);
+      opened.own().cancel(false);
+      done.own().complete(null);
     } else {
       if (!core.isClosed()) {
         core.losses().add("a watch", failure);
       }
-      opened.completeExceptionally(failure);
-      done.completeExceptionally(failure);
+      opened.own().completeExceptionally(failure);
+      done.own().completeExceptionally(failure);
     }
   }
 

@@ -17,9 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -99,30 +97,15 @@ final class LocalContractTest extends ClientContract {
 
   @Test
   void aWriteWhoseTaskWasLostEndsAndLetsLaterWritesIn() {
-    AtomicBoolean isSent = new AtomicBoolean();
-    AtomicBoolean losesTask = new AtomicBoolean(true);
-    Executor losing =
-        task -> {
-          if (!losesTask.getAndSet(false)) {
-            Thread.startVirtualThread(task);
-          }
-        };
-    LocalTransport later =
-        (method, headers, request, nanos, listener) -> {
-          Thread.startVirtualThread(
-              () -> {
-                Polling.await(isSent::get, "the caller has left");
-                var _ = endpoint.transport().start(method, headers, request, nanos, listener);
-              });
-          return new IdleCall();
-        };
-    try (RaftKvClient hurt = RaftKvClient.builder().local(later).executor(losing).build()) {
+    LocalTransport losing = (_, _, _, _, _) -> new IdleCall();
+    Duration never = RaftKvClientBuilder.DEADLINE_MAX; // as if the task of the timeout were lost
+    RetryPolicy patient = RetryPolicy.DEFAULT.attemptTimeout(never);
+    try (RaftKvClient hurt =
+        RaftKvClient.builder().local(losing).deadline(never).retry(patient).build()) {
       var lost = hurt.async().put("a", "1");
-      isSent.set(true);
-      Polling.await(() -> !losesTask.get(), "the response's task is lost");
       ClientCore core = SharedPutsTest.coreOf(hurt);
 
-      core.recover(System.nanoTime() + Duration.ofMinutes(1).toNanos());
+      core.recover(System.nanoTime() + never.plusMinutes(1).toNanos());
 
       Throwable why =
           assertThrows(ExecutionException.class, () -> lost.get(30, SECONDS)).getCause();

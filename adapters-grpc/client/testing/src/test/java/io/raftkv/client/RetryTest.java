@@ -229,7 +229,7 @@ final class RetryTest {
     RaftKvException late = FutureFailures.of(client.watch(WatchQuery.key("a"), _ -> {}).done());
     assertEquals(RaftKvException.CLOSED, late.code());
     Polling.await(() -> fake.watches() == 0, "the watch is gone");
-    Polling.await(() -> !isThreadLeft("raftkv-java-timer"), "the threads have ended");
+    Polling.await(() -> !isThreadLeft("raftkv-java-events"), "the threads have ended");
   }
 
   private static boolean isThreadLeft(String name) {

@@ -49,7 +49,6 @@ final class SharedPutsTest {
   private final RealServer server = new RealServer();
   private final List<AutoCloseable> opened = new ArrayList<>();
   private @Nullable ClientCore core;
-  private volatile CompletableFuture<?> threadsRun = CompletableFuture.completedFuture(null);
 
   @AfterEach
   void stop() throws Exception {
@@ -78,10 +77,6 @@ final class SharedPutsTest {
             .endpoints(endpoint)
             .deadline(TIMEOUT)
             .retry(RetryPolicy.DEFAULT.attemptTimeout(TIMEOUT))
-            .executor(
-                task -> {
-                  var _ = threadsRun.thenRunAsync(task, Thread::startVirtualThread);
-                })
             .build();
     opened.add(client);
     core = coreOf(client);
@@ -105,8 +100,8 @@ final class SharedPutsTest {
   }
 
   private <T> List<CompletableFuture<T>> atOnce(IntFunction<CompletableFuture<T>> put) {
-    threadsRun = new CompletableFuture<>();
-    Objects.requireNonNull(core).threads().executeOwn(threadsRun::join);
+    CompletableFuture<?> threadsRun = new CompletableFuture<>();
+    Objects.requireNonNull(core).threads().execute(threadsRun::join);
     List<CompletableFuture<T>> puts = IntStream.range(0, PUTS).mapToObj(put).toList();
     threadsRun.complete(null);
     return puts;
@@ -179,19 +174,6 @@ final class SharedPutsTest {
     } catch (InterruptedException e) {
       throw new AssertionError(e);
     }
-  }
-
-  @Test
-  void putsAreSentWhileTheApplicationsExecutorIsBusy() throws IOException {
-    RaftKvClient client = connect();
-    threadsRun = new CompletableFuture<>();
-    List<CompletableFuture<Written>> puts =
-        IntStream.range(0, PUTS).mapToObj(_ -> client.async().put("k", "v")).toList();
-    Polling.await(
-        () -> server.calls.stream().filter(call -> call.endsWith("/Put")).count() == 1 + PUTS,
-        "all puts have arrived");
-    threadsRun.complete(null);
-    puts.forEach(CompletableFuture::join);
   }
 
   @Test
