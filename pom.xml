@@ -153,7 +153,7 @@
     <selenium.version>4.55.0</selenium.version>
     <!-- The oldest versions that the adapters support. -->
     <shedlock.version>6.6.1</shedlock.version>
-    <spring-integration.version>6.5.5</spring-integration.version>
+    <spring-integration.version>7.2.1</spring-integration.version>
     <slf4j.version>2.0.20</slf4j.version>
     <!-- The version that Undertow's jboss-threads is made for. -->
     <smallrye.version>2.14.0</smallrye.version>
@@ -510,6 +510,8 @@
                     <exclude>commons-logging:commons-logging</exclude>
                     <exclude>ch.qos.logback:*</exclude>
                   </excludes>
+                  <!-- A program with Spring 7 brings it along. -->
+                  <includes><include>commons-logging:commons-logging:*:jar:provided</include></includes>
                 </bannedDependencies>
                 <banDuplicateClasses>
                   <findAllDuplicates>true</findAllDuplicates>

@@ -19,8 +19,6 @@
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-client</artifactId></dependency>
     <dependency>
       <groupId>org.springframework.integration</groupId><artifactId>spring-integration-core</artifactId><version>${spring-integration.version}</version><scope>provided</scope>
-      <!-- It needs another version of Spring than the others do, and the locks do not use it. -->
-      <exclusions><exclusion><groupId>org.springframework.retry</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-client-testing</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -14,6 +14,8 @@ import org.springframework.boot.context.config.ConfigDataLocationResolverContext
 import org.springframework.boot.context.config.ConfigDataResource;
 import org.springframework.boot.context.config.ConfigDataResourceNotFoundException;
 import org.springframework.boot.context.config.Profiles;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.logging.DeferredLogFactory;
 
 /**
@@ -123,8 +125,26 @@ final class PrefixImport
         context.getBinder().bindOrCreate(RaftKvProperties.PREFIX, RaftKvProperties.class);
     boolean isEnabled =
         context.getBinder().bind("raftkv.import.enabled", Boolean.class).orElse(true);
+    if (isEnabled && hasOnlyMember(context.getBinder())) {
+      String why =
+          "Spring imports before the member starts, and raftkv.endpoints names no other store";
+      if (!location.isOptional()) {
+        throw new IllegalStateException("cannot import " + location + ": " + why);
+      }
+      log.warn("starting without " + location + ": " + why);
+      isEnabled = false;
+    }
     return List.of(
         new Prefix(prefix, location.isOptional(), !isEnabled, store, profiles.getAccepted()));
+  }
+
+  /** Returns whether the application has a member, so that the default endpoint is a stranger's. */
+  private static boolean hasOnlyMember(Binder properties) {
+    Bindable<List<String>> list = Bindable.listOf(String.class);
+    return !properties.bind("raftkv.endpoints", list).isBound()
+        && properties.bind("raftkv.member.enabled", Boolean.class).orElse(true)
+        && (properties.bind("raftkv.member.members", list).isBound()
+            || properties.bind("raftkv.member.temporary", Boolean.class).orElse(false));
   }
 
   @Override
@@ -145,6 +165,7 @@ final class PrefixImport
     if (!prefix.optional && documents.stream().allMatch(each -> each.getSource().isEmpty())) {
       throw new ConfigDataResourceNotFoundException(prefix);
     }
-    return new ConfigData(documents);
+    // Spring has chosen the profiles by now, and would refuse a spring.profiles.active.
+    return new ConfigData(documents, ConfigData.Option.IGNORE_PROFILES);
   }
 }

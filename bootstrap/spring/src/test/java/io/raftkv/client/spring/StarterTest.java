@@ -121,6 +121,16 @@ final class StarterTest {
   }
 
   @Test
+  void anImportedActiveProfileStopsNoStart() throws IOException {
+    put("config/shop/spring/profiles/active", "dev");
+    put("config/shop/colour", "blue");
+    try (var context = start("spring.config.import=raftkv:config/shop/")) {
+      assertEquals("blue", context.getEnvironment().getProperty("colour"));
+      assertEquals(List.of(), List.of(context.getEnvironment().getActiveProfiles()));
+    }
+  }
+
+  @Test
   void keysBecomePropertiesThatOverrideTheImportingFile() throws IOException {
     put("config/shop/db/url", "größe");
     put("config/shop/pool.size", "7");

@@ -19,7 +19,11 @@ import org.springframework.integration.support.locks.LockRegistry;
  * <p>A failure of the store is a {@code CannotAcquireLockException}. So is the attempt of a holder
  * to enter a lock again that it has lost. The last {@code unlock()} of a lost lock throws a {@code
  * ConcurrentModificationException}, as in Spring's own registries.
+ *
+ * <p>This class runs with Spring Integration 6.5 and 7. With 7, prefer {@link
+ * RaftKvDistributedLockRegistry}.
  */
+@SuppressWarnings("rawtypes") // the interface of 6.5 has no type parameter
 public final class RaftKvLockRegistry implements LockRegistry {
   private final RaftKvClient client;
   private final String prefix;
@@ -59,11 +63,11 @@ public final class RaftKvLockRegistry implements LockRegistry {
     return lockOf(lockKey).held();
   }
 
-  private ThreadsLock lockOf(Object key) {
+  ThreadsLock lockOf(Object key) {
     if (!(key instanceof CharSequence || key instanceof UUID || key instanceof Number)) {
       throw new IllegalArgumentException("the key of a lock is a text, a number or a UUID: " + key);
     }
     String name = prefix + key;
-    return new ThreadsLock(name, client.lock(name).timeToLive(timeToLive), holds);
+    return new ThreadsLock(name, client, timeToLive, holds);
   }
 }

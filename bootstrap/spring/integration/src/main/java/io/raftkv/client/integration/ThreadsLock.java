@@ -1,6 +1,9 @@
 package io.raftkv.client.integration;
 
+import io.raftkv.client.Contender;
 import io.raftkv.client.HeldLock;
+import io.raftkv.client.LeaderElection;
+import io.raftkv.client.RaftKvClient;
 import io.raftkv.client.RaftKvException;
 import java.time.Duration;
 import java.util.ConcurrentModificationException;
@@ -12,20 +15,36 @@ import java.util.concurrent.locks.Lock;
 import org.springframework.dao.CannotAcquireLockException;
 
 /** A lock of the store that belongs to a thread. The store itself orders the waiting threads. */
-final class ThreadsLock implements Lock {
+class ThreadsLock implements Lock {
+  /** The longest wait that counts as polling. A longer one keeps its place in the queue. */
+  private static final Duration POLLING_MAX = Duration.ofSeconds(5);
+
   private final String name;
-  private final io.raftkv.client.Lock shared;
+  private final RaftKvClient client;
+  private final Duration timeToLive;
   private final Map<Holder, Hold> holds;
+
+  /** Whether the last attempt has found the lock taken. */
+  private volatile boolean wasTaken;
 
   record Holder(String name, Thread thread) {}
 
   /** A lock that its thread has entered so many times. */
   record Hold(HeldLock lock, int count) {}
 
-  ThreadsLock(String name, io.raftkv.client.Lock shared, Map<Holder, Hold> holds) {
+  ThreadsLock(String name, RaftKvClient client, Duration timeToLive, Map<Holder, Hold> holds) {
     this.name = name;
-    this.shared = shared;
+    this.client = client;
+    this.timeToLive = timeToLive;
     this.holds = holds;
+  }
+
+  ThreadsLock(ThreadsLock same) {
+    this(same.name, same.client, same.timeToLive, same.holds);
+  }
+
+  ThreadsLock withTimeToLive(Duration time) {
+    return new ThreadsLock(name, client, time, holds);
   }
 
   private Holder caller() {
@@ -83,7 +102,8 @@ final class ThreadsLock implements Lock {
       return true;
     }
     try {
-      Optional<HeldLock> taken = shared.tryAcquire(Duration.ofNanos(unit.toNanos(time)));
+      Optional<HeldLock> taken = acquire(Duration.ofNanos(unit.toNanos(time)));
+      wasTaken = taken.isEmpty();
       taken.ifPresent(lock -> holds.put(caller(), new Hold(lock, 1)));
       return taken.isPresent();
     } catch (RaftKvException failure) {
@@ -93,6 +113,25 @@ final class ThreadsLock implements Lock {
       throw new CannotAcquireLockException(
           "the lock " + name + ": " + failure.getMessage(), failure);
     }
+  }
+
+  /**
+   * Spring's election asks twice a second, and each place in the queue costs two revisions. So a
+   * repeated attempt only reads, for as long as the same holder stays.
+   */
+  private Optional<HeldLock> acquire(Duration wait) {
+    long began = System.nanoTime();
+    if (wasTaken && wait.compareTo(POLLING_MAX) <= 0) {
+      LeaderElection holders = client.election(name);
+      Optional<Contender> holder = holders.leader();
+      if (holder.isPresent() && holders.awaitChange(holder, wait).equals(holder)) {
+        return Optional.empty();
+      }
+    }
+    return client
+        .lock(name)
+        .timeToLive(timeToLive)
+        .tryAcquire(wait.minusNanos(System.nanoTime() - began));
   }
 
   @Override

@@ -10,11 +10,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.client.HeldLock;
 import io.raftkv.client.RaftKvClient;
 import io.raftkv.client.testing.FakeRaftKv;
+import java.time.Duration;
 import java.util.ConcurrentModificationException;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -87,6 +89,28 @@ final class RaftKvLockRegistryTest {
     assertThrows(ConcurrentModificationException.class, lock::unlock);
     assertTrue(lock.tryLock());
     assertTrue(registry.held("a").orElseThrow().token() > held.token());
+  }
+
+  @Test
+  void theTypedRegistryRunsTasksAndTakesATimeToLive() throws InterruptedException {
+    var typed = new RaftKvDistributedLockRegistry(client);
+    long token = typed.executeLocked("a", () -> typed.held("a").orElseThrow().token());
+    assertTrue(typed.obtain("a").tryLock(Duration.ZERO, Duration.ofSeconds(7)));
+    assertTrue(typed.held("a").orElseThrow().token() > token);
+    assertEquals(Duration.ofSeconds(7), typed.held("a").orElseThrow().lease().timeToLive());
+    assertFalse(lock.tryLock());
+  }
+
+  @Test
+  void repeatedAttemptsWriteNothingWhileTheHolderStays() throws InterruptedException {
+    try (HeldLock other = client.lock("locks/a").acquire()) {
+      assertFalse(lock.tryLock(5, TimeUnit.MILLISECONDS));
+      long revision = store.revision();
+      assertFalse(lock.tryLock(5, TimeUnit.MILLISECONDS));
+      assertEquals(revision, store.revision());
+      assertTrue(other.isHeld());
+    }
+    assertTrue(lock.tryLock(5, TimeUnit.MILLISECONDS));
   }
 
   @Test
