@@ -8,7 +8,7 @@
 #              SECTIONS   the parts to run; by default all of one node: machine jmh one-node;
 #                         "machine cluster" for HTTP on three nodes,
 #                         "machine kubernetes everyday control-plane claims jmh one-key check-perf shards
-#                         restart" beside etcd, "machine zookeeper" beside ZooKeeper,
+#                         restart" beside etcd, "machine zookeeper curator" beside ZooKeeper,
 #                         "overload" for fairness
 #              ROUNDS               the rounds of kubernetes, overload and zookeeper
 #              CASES, SIDES         the cases of overload or control-plane; the stores of overload: raftkv, etcd
@@ -49,7 +49,7 @@ esac
 programs=
 for name in $sections; do
   case $name in
-    machine | jmh | zookeeper) ;;
+    machine | jmh | zookeeper | curator) ;;
     overload) [ "${SIDES:-}" = raftkv ] || programs="$programs etcd" ;;
     everyday | control-plane | claims | put-cpu) [ -n "${VARIANT:-}" ] || programs="$programs etcd" ;;
     *) programs="etcd wrk" ;;

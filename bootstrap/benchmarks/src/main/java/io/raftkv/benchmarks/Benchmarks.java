@@ -15,6 +15,7 @@ import io.raftkv.benchmarks.controlplane.PutCost;
 import io.raftkv.benchmarks.micro.Microbenchmarks;
 import io.raftkv.benchmarks.report.Effort;
 import io.raftkv.benchmarks.report.Machine;
+import io.raftkv.benchmarks.zookeeper.CuratorComparison;
 import io.raftkv.benchmarks.zookeeper.ZooKeeperComparison;
 import java.time.Duration;
 import java.util.Locale;
@@ -37,6 +38,15 @@ public final class Benchmarks {
       }
       return;
     }
+    if (arguments[0].equals("leader")) {
+      CuratorComparison.stand(
+          Boolean.parseBoolean(arguments[1]),
+          arguments[2],
+          arguments[3],
+          () -> System.out.println(arguments[3]));
+      var _ = IO.readln();
+      return;
+    }
     Effort effort = Effort.valueOf(arguments[1].toUpperCase(Locale.ROOT));
     System.out.println(
         switch (arguments[0]) {
@@ -54,6 +64,7 @@ public final class Benchmarks {
           case "check-perf" -> CheckPerf.section();
           case "overload" -> Overload.section(effort);
           case "zookeeper" -> ZooKeeperComparison.section(effort);
+          case "curator" -> CuratorComparison.section(effort);
           case "restart" -> LargeRestart.section(effort);
 
           default -> throw new IllegalArgumentException("no section " + arguments[0]);
