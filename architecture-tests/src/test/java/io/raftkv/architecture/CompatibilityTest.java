@@ -57,7 +57,9 @@ final class CompatibilityTest {
 
   /** The breaks since the kept release. No example of the manual uses these members. */
   private static final List<String> ANNOUNCED =
-      List.of("io.raftkv.application.port.log.SnapshotStore.keepsHistory: METHOD_REMOVED");
+      List.of(
+          "io.raftkv.application.port.log.SnapshotStore.keepsHistory: METHOD_REMOVED",
+          "io.raftkv.member.spring.MemberProperties.<init>: CONSTRUCTOR_REMOVED");
 
   @TempDir Path folder;
 

@@ -44,9 +44,13 @@ final class ParticipationView {
     Refusal refusal = serving.refusal();
     ServingState.UnavailableReason unavailableReason = serving.unavailableReason();
     Replica replica = current.get();
+    boolean isJoining =
+        refusal == null && joinState.mode() instanceof StartMode.Join && !identity.hasJoined();
+    String awaited =
+        isJoining && identity.member() == null ? joinState.obstacle() : serving.awaited();
     return new Participation(
-        refusal == null && joinState.mode() instanceof StartMode.Join && !identity.hasJoined(),
-        unavailableReason == null ? serving.awaited() : unavailableReason.reason(),
+        isJoining,
+        unavailableReason == null ? awaited : unavailableReason.reason(),
         needsRestart(unavailableReason),
         refusal == null && identity.hasJoined() && (replica == null || !replica.isOpen()),
         leaderCommitIndex(),

@@ -22,6 +22,9 @@ import io.raftkv.adapters.raft.log.LostWrites;
 import io.raftkv.adapters.raft.log.VoteLimit;
 import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.membership.AddressUpdater;
+import io.raftkv.adapters.raft.membership.ListCheck;
+import io.raftkv.adapters.raft.membership.ListFollower;
+import io.raftkv.adapters.raft.membership.ListedAddresses;
 import io.raftkv.adapters.raft.membership.MemberListRepair;
 import io.raftkv.adapters.raft.membership.MembershipChanger;
 import io.raftkv.adapters.raft.membership.MembershipClient;
@@ -126,6 +129,8 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   private final AddressUpdater addressUpdater;
   private final MemberListRepair memberList;
   private final RegisteredNodes registered;
+  private final ListCheck list;
+  private final ListFollower listFollower;
   private final PreferenceHandover preference;
   private final RaftClusterAdmin cluster;
   private final SwapCompletion swap;
@@ -185,14 +190,17 @@ public final class RaftGroup implements ReplicatedLog, Replication {
         new ReplicaEventHandler(
             context, snapshots, divergence, supervisor, gossip::leaveAsOldCopy, observer);
     metricsPoller = new RaftMetricsPoller(context, reports, observer);
-    membership = new MembershipChanger(context, reports, gossip);
+    list = new ListCheck(context, network, reports);
+    membership = new MembershipChanger(context, reports, gossip, list);
+    listFollower = new ListFollower(context, network, reports, list, membership);
     ElectionHistory elections = events.elections();
     changes =
         new MembershipClient(context, gossip, membership, elections, options.requestTimeout());
     addressUpdater =
         new AddressUpdater(current, reports, gossip, threads, network.duplicates(), this::move);
     memberList = new MemberListRepair(current, reports, membership);
-    registered = new RegisteredNodes(current, gossip, membership, threads);
+    ListedAddresses listed = new ListedAddresses(context, network, reports, gossip);
+    registered = new RegisteredNodes(current, gossip, membership, threads, listed);
     preference = new PreferenceHandover(context, network, reports, gossip, membership);
     cluster =
         new RaftClusterAdmin(context, network, reports, gossip, changes, elections, snapshots);
@@ -301,6 +309,11 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   }
 
   @Override
+  public @Nullable ListDifference listDifference() {
+    return list.difference();
+  }
+
+  @Override
   public boolean isRegainingVote() {
     return limit.isSet() && serving.withheldVote() == null;
   }
@@ -320,6 +333,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   public LogStart start(ReplicatedState state) throws IOException {
     router.neverHoldBack(state::formatInUse);
     events.onNewLeader(this::abandonForwardsSoon);
+    barrier.refuseWhile(list::stopsService);
     serving.onStop(() -> threads.work(gossip::pollAll)); // followers need not wait for a timeout
     current.onDiskUse(
         new StalledSyncHandover(
@@ -361,6 +375,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     threads.everyAtDisk(PERIOD, metricsPoller::readLogSize);
     for (int i = 0; options.isFirst() && i < EARLY_EXCHANGES; i++) {
       threads.after(EARLY_PERIOD.multipliedBy(i), gossip::pollAll);
+      threads.after(EARLY_PERIOD.multipliedBy(i), listFollower::tick);
     }
     swap.tick();
     // Ratis sends heartbeats after half of the timeout. Shards send theirs a little earlier, many
@@ -450,6 +465,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     addressUpdater.tick();
     memberList.tick();
     registered.tick();
+    listFollower.tick();
     swap.tick();
     metricsPoller.compareFollowers();
   }
@@ -461,7 +477,9 @@ public final class RaftGroup implements ReplicatedLog, Replication {
 
   @Override
   public CompletableFuture<AppendReply> append(CommandBatch batch, List<RequestTrace> traces) {
-    return router.append(batch, traces).thenApply(barrier::acknowledge);
+    return list.stopsService()
+        ? CompletableFuture.completedFuture(new AppendReply.Refused(Refusal.RECOVERING))
+        : router.append(batch, traces).thenApply(barrier::acknowledge);
   }
 
   @Override
@@ -522,7 +540,9 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     if (replica == null || !replica.hasOpenLog() || (!options.isFirst() && isNewcomer(replica))) {
       return Refusal.RECOVERING;
     }
-    return replica.leaderId() == null ? Refusal.NO_LEADER : null;
+    return replica.leaderId() == null
+        ? Refusal.NO_LEADER
+        : list.stopsService() ? Refusal.RECOVERING : null;
   }
 
   /** Returns whether this replica is still catching up to become a voter. */

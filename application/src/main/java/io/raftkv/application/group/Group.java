@@ -135,6 +135,7 @@ public final class Group {
     watches =
         new WatchHub(
             stateMachine, readGate, store::isReadable, watching, reads, ports.watches(), nanoTime);
+    watches.reportProgressWhile(() -> replication.log().unavailableReason() != Refusal.NO_LEADER);
     PackingTask packing = new PackingTask(stateMachine, environment.scheduler());
     cleanup = new CleanupTask(stateMachine, state, environment.scheduler());
     publisher.onPublished(

@@ -6,6 +6,7 @@ import io.raftkv.application.api.admin.NodeStatus;
 import io.raftkv.application.api.admin.Standby;
 import io.raftkv.application.api.admin.StoreStatistics;
 import io.raftkv.application.clock.StoreClock;
+import io.raftkv.application.port.log.Replication;
 import io.raftkv.domain.standby.StandbyState;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,6 +42,14 @@ public final class AlarmRules {
   /** The time for which a standby may fail to follow without an alarm. */
   static final Duration STANDBY_STALLED = Duration.ofSeconds(15);
 
+  /**
+   * The time for which the voters may differ from the node's list, as they do during a deployment.
+   */
+  static final Duration LIST_FOLLOWED = Duration.ofMinutes(2);
+
+  /** The same time if the difference keeps the node from serving. */
+  static final Duration LIST_CONFLICT = Duration.ofSeconds(10);
+
   private static final long MIB = 1 << 20;
   private static final int FULL = 99; // percent
 
@@ -61,7 +70,8 @@ public final class AlarmRules {
           AlarmCode.DISK_FULL,
           AlarmCode.DISK_STALLED,
           AlarmCode.LOG_STALLED,
-          AlarmCode.GROUP_STALLED);
+          AlarmCode.GROUP_STALLED,
+          AlarmCode.MEMBERS_DIFFER);
 
   private final Alarms alarms;
   private final StallTimer unready = new StallTimer(HealthEvaluator.PERIOD.multipliedBy(2));
@@ -70,6 +80,7 @@ public final class AlarmRules {
   private final StallTimer stalledLog = new StallTimer(HealthEvaluator.PERIOD.multipliedBy(2));
   private final StallTimer disagreeing = new StallTimer(HealthEvaluator.PERIOD.multipliedBy(2));
   private final StallTimer notFollowing = new StallTimer(HealthEvaluator.PERIOD.multipliedBy(2));
+  private final StallTimer otherList = new StallTimer(HealthEvaluator.PERIOD.multipliedBy(2));
   private long refused;
   private long fullFrom = FULL;
   private boolean isDisarmed;
@@ -176,6 +187,7 @@ public final class AlarmRules {
     List<String> away = new ArrayList<>();
     List<String> foreign = new ArrayList<>();
     List<String> outdated = new ArrayList<>();
+    List<String> emptied = new ArrayList<>();
     Map<String, StallTimer> checked = new HashMap<>();
     for (Member member : members) {
       StallTimer silence =
@@ -183,12 +195,17 @@ public final class AlarmRules {
               member.id(), new StallTimer(HealthEvaluator.PERIOD.multipliedBy(2)));
       checked.put(member.id(), silence);
       if (silence.check(!member.responds(), 0, nanoTime).compareTo(SILENT) >= 0) {
-        (Quorum.isForeign(member) ? foreign : Quorum.isOutdated(member) ? outdated : away)
+        (Quorum.isForeign(member)
+                ? foreign
+                : Quorum.isOutdated(member) ? outdated : Quorum.isEmptied(member) ? emptied : away)
             .add(member.id());
       }
     }
     silences = checked; // without the members that were removed
     List<String> causes = new ArrayList<>();
+    if (!emptied.isEmpty()) {
+      causes.add(Quorum.emptiedText(emptied, hasLeader));
+    }
     if (!away.isEmpty()) {
       causes.add(
           Quorum.names(away)
@@ -258,6 +275,17 @@ public final class AlarmRules {
                     .map(one -> "a second " + one.getKey() + " has run at " + one.getValue())
                     .collect(Collectors.joining(", and "))
                 + " with a copy of the member's files; the cluster keeps it out, but stop it");
+  }
+
+  /** Evaluates how the voters differ from the node's list; null if they do not. */
+  public void voterList(Replication.@Nullable ListDifference difference, long nanoTime) {
+    Duration time = otherList.check(difference != null, 0, nanoTime);
+    alarms.set(
+        AlarmCode.MEMBERS_DIFFER,
+        difference != null
+                && time.compareTo(difference.stopsService() ? LIST_CONFLICT : LIST_FOLLOWED) >= 0
+            ? difference.text()
+            : null);
   }
 
   /** Evaluates the reason why the node gives no vote while one is needed; null if there is none. */

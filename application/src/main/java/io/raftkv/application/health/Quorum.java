@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param silent the names of those that do not
  * @param foreign those of the silent at whose addresses a node of another cluster answers
  * @param outdated those of the silent whose release is too old for this node
+ * @param emptied those of the silent at whose addresses a node without data answers
  * @param leader the member that says that it leads; null if there is none
  * @param unable those that respond but cannot vote, each with the cause
  */
@@ -29,6 +30,7 @@ public record Quorum(
     List<String> silent,
     List<String> foreign,
     List<String> outdated,
+    List<String> emptied,
     @Nullable String leader,
     Map<String, String> unable) {
   /** Sorts the voters among the members. */
@@ -46,6 +48,7 @@ public record Quorum(
         members.stream().filter(member -> !member.responds()).map(Member::id).toList(),
         members.stream().filter(Quorum::isForeign).map(Member::id).toList(),
         members.stream().filter(Quorum::isOutdated).map(Member::id).toList(),
+        members.stream().filter(Quorum::isEmptied).map(Member::id).toList(),
         members.stream()
             .filter(member -> member.state().equals(Leadership.LEADER))
             .map(Member::id)
@@ -56,6 +59,21 @@ public record Quorum(
 
   static boolean isForeign(Member member) {
     return Member.OTHER_CLUSTER.equals(member.unavailableReason());
+  }
+
+  static boolean isEmptied(Member member) {
+    return Member.LOST_DATA.equals(member.unavailableReason());
+  }
+
+  /** Returns a text that says that these members have lost their data, and what to do. */
+  static String emptiedText(List<String> emptied, boolean hasQuorum) {
+    return names(emptied)
+        + (emptied.size() == 1
+            ? " runs, but has lost its data; "
+            : " run, but have lost their data; ")
+        + (hasQuorum
+            ? "such a node's log says why it has not joined again"
+            : "joining again needs a majority with data, so bring the disks back, or see raftkv recover");
   }
 
   static boolean isOutdated(Member member) {
@@ -126,10 +144,15 @@ public record Quorum(
     if (!foreign.isEmpty() && !isMajority()) {
       return foreignText(foreign);
     }
+    if (emptied.containsAll(silent) && !isMajority()) {
+      return emptiedText(emptied, false);
+    }
     if (!outdated.isEmpty() && !isMajority()) {
       return outdatedText(outdated);
     }
-    String who = names(silent) + (silent.size() == 1 ? " does not answer" : " do not answer");
+    List<String> away =
+        isMajority() ? silent : silent.stream().filter(name -> !emptied.contains(name)).toList();
+    String who = names(away) + (away.size() == 1 ? " does not answer" : " do not answer");
     String others = names(responding) + (responding.size() == 1 ? " answers" : " answer");
     return isMajority()
         ? who

@@ -1,6 +1,7 @@
 package io.raftkv.application.health;
 
 import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.admin.AlarmCode;
 import io.raftkv.application.api.admin.Leadership;
 import io.raftkv.application.api.admin.NodeStatus;
 import io.raftkv.application.cluster.ClusterState;
@@ -92,44 +93,50 @@ public final class Readiness {
               Objects.requireNonNullElse(
                   replication.participation().trouble(), "the node is reading its log; wait"));
       case DRAINING -> because("draining", "the node is stopping; use another one");
-      case SERVING -> {
-        Refusal unavailable = replication.log().unavailableReason();
-        if (unavailable == null && cluster.view().restored()) {
-          yield because("recovering", "the store is starting from a backup; wait");
-        }
-        HealthStatus well = health.status();
-        NodeStatus.NotReady byHealth = well.notReady();
-        Replication.Participation part = replication.participation();
-        if (part.joining()) {
-          yield because(
-              "joining",
-              "the node is waiting to join its cluster; its log has the reason of a refusal");
-        }
-        if (unavailable == Refusal.NO_LEADER && (well.isDiskStalled() || well.isCutOff())) {
-          yield byHealth; // the cause is this node's own: a vote, too, needs the disk
-        }
-        if (unavailable == Refusal.NO_LEADER) {
-          String cause = replication.withheldVote();
-          yield because(
-              NO_LEADER,
-              "no leader elected: "
-                  + (cause == null
-                      ? Quorum.of(replication.cluster().lastReported()).text()
-                      : cause));
-        }
-        if (unavailable != null) {
-          NodeStatus.NotReady why = reason(unavailable);
-          yield part.trouble() == null ? why : because(why.code(), part.trouble());
-        }
-        if (byHealth == null && part.cannotCallLeader()) {
-          yield because(
-              HealthStatus.CUT_OFF,
-              "the leader does not answer the calls of this node; check the network to the"
-                  + " leader's raft.raft_addr");
-        }
-        yield behind(part, leadership, byHealth);
-      }
+      case SERVING -> whileServing(leadership);
     };
+  }
+
+  private NodeStatus.@Nullable NotReady whileServing(Leadership leadership) {
+    Refusal unavailable = replication.log().unavailableReason();
+    if (unavailable == null && cluster.view().restored()) {
+      return because("recovering", "the store is starting from a backup; wait");
+    }
+    HealthStatus well = health.status();
+    NodeStatus.NotReady byHealth = well.notReady();
+    Replication.Participation part = replication.participation();
+    if (part.joining()) {
+      return because(
+          "joining",
+          "the node is waiting to join its cluster; "
+              + Objects.requireNonNullElse(part.trouble(), "its log has the reason of a refusal"));
+    }
+    if (unavailable == Refusal.NO_LEADER && (well.isDiskStalled() || well.isCutOff())) {
+      return byHealth; // the cause is this node's own: a vote, too, needs the disk
+    }
+    Replication.ListDifference list = unavailable == null ? null : replication.listDifference();
+    if (unavailable == Refusal.NO_LEADER) {
+      String cause = replication.withheldVote();
+      return because(
+          NO_LEADER,
+          "no leader elected: "
+              + (cause == null ? Quorum.of(replication.cluster().lastReported()).text() : cause)
+              + (list == null ? "" : "; " + list.text()));
+    }
+    if (unavailable == Refusal.RECOVERING && list != null && list.stopsService()) {
+      return because(AlarmCode.MEMBERS_DIFFER.code(), list.text());
+    }
+    if (unavailable != null) {
+      NodeStatus.NotReady why = reason(unavailable);
+      return part.trouble() == null ? why : because(why.code(), part.trouble());
+    }
+    if (byHealth == null && part.cannotCallLeader()) {
+      return because(
+          HealthStatus.CUT_OFF,
+          "the leader does not answer the calls of this node; check the network to the"
+              + " leader's raft.raft_addr");
+    }
+    return behind(part, leadership, byHealth);
   }
 
   /** Returns why a node whose log takes writes is not ready yet, or null if it is. */

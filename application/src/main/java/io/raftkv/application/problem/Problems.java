@@ -39,7 +39,7 @@ public final class Problems {
               "store_full",
               "the store is full; delete what nobody needs, or raise the heap,"
                   + " performance.memory_budget, storage.quota_bytes or storage.disk_quota_bytes;"
-                  + " the alarm in the log and in kvcli cluster status says which");
+                  + " the alarm store_full in the node's log says which");
       case OVER_QUOTA ->
           new Problem(
               Kind.NO_ROOM,

@@ -1,35 +1,38 @@
 package io.raftkv.member;
 
 import io.raftkv.client.RaftKvClientBuilder;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The description of a {@link RaftKvMember}. Not thread-safe. */
 public final class MemberBuilder {
   private final String name;
-  private final Path directory;
+  private final @Nullable Path directory; // null for a temporary one
   private final Map<String, String> voters = new LinkedHashMap<>();
   private final Map<String, String> given = new LinkedHashMap<>();
   private Consumer<RaftKvClientBuilder> clientSetUp = _ -> {};
   private @Nullable String address;
 
-  MemberBuilder(String name, Path directory) {
+  MemberBuilder(String name, @Nullable Path directory) {
     this.name = Objects.requireNonNull(name, "name");
-    this.directory = Objects.requireNonNull(directory, "directory");
+    this.directory = directory;
   }
 
   /**
-   * Sets the first voters of the cluster, the same on all instances.
+   * Sets the voters of the cluster, the same on all instances. The cluster follows a changed list
+   * once a majority of its voters has started with that list.
    *
-   * @param list {@code name=host:port} for each, with commas between. The peers' port is meant
+   * @param list {@code name=host:port} for each, with commas between. The peers' port is meant. The
+   *     only voter may have the port 0, which stands for a free one
    * @throws IllegalArgumentException if the list has another form
    */
   public MemberBuilder members(String list) {
@@ -106,7 +109,7 @@ public final class MemberBuilder {
    * @throws IllegalStateException if the member cannot start, for example without its port
    */
   public RaftKvMember start() {
-    List<String> flags = flags();
+
     for (Map.Entry<String, String> setting : given.entrySet()) {
       if (setting.getValue().matches("(?s)s3://.*|(.*,\\s*)?aws-kms:.*")
           && !RaftKvMember.server().hasAws()) {
@@ -114,10 +117,35 @@ public final class MemberBuilder {
             setting.getKey() + " needs the libraries of AWS; add the artifact raftkv-member-aws");
       }
     }
-    return RaftKvMember.start(name, flags, clientSetUp);
+    MemberDirectory claimed = MemberDirectory.claim(directory);
+    boolean hasStarted = false;
+    try {
+      RaftKvMember member = RaftKvMember.start(name, flags(claimed.path()), clientSetUp, claimed);
+      hasStarted = true;
+      return member;
+    } finally {
+      if (!hasStarted) {
+        claimed.release();
+      }
+    }
   }
 
-  List<String> flags() {
+  /** Returns the address with a free port in place of 0. */
+  private static String withPort(String address) {
+    String host = address.substring(0, address.length() - ":0".length());
+    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getByName(host))) {
+      return host + ":" + free.getLocalPort();
+    } catch (IOException e) {
+      throw new IllegalStateException(
+          "members: no port is free at " + host + ": " + e.getMessage(), e);
+    }
+  }
+
+  List<String> flags(Path data) {
+    Map<String, String> voters = new LinkedHashMap<>(this.voters);
+    if (voters.size() == 1) {
+      voters.computeIfPresent(name, (_, at) -> at.endsWith(":0") ? withPort(at) : at);
+    }
     if (voters.isEmpty()) {
       throw new IllegalArgumentException(
           "members: there are none; give name=host:port for each voter, with commas between");
@@ -136,12 +164,17 @@ public final class MemberBuilder {
     settings.put("raft.node_id", name);
     settings.put("raft.raft_addr", own);
     settings.put(
-        "raft.initial_cluster", list(voter -> true, voter -> voter + "=" + voters.get(voter)));
+        "raft.initial_cluster",
+        voters.entrySet().stream().map(Object::toString).collect(Collectors.joining(",")));
     settings.put(
         "raft.join_addr",
-        list(voter -> !voter.equals(name), voter -> "raft://" + voters.get(voter)));
+        voters.keySet().stream()
+            .filter(voter -> !voter.equals(name))
+            .map(voter -> "raft://" + voters.get(voter))
+            .collect(Collectors.joining(",")));
     settings.put("raft.learner", Boolean.toString(!voters.containsKey(name)));
-    settings.put("storage.data_dir", directory.toString());
+    settings.put("raft.follow_list", "true");
+    settings.put("storage.data_dir", data.toString());
     settings.put("server.enable_http", Boolean.toString(given.containsKey("server.http_addr")));
     settings.put("server.enable_grpc", Boolean.toString(given.containsKey("server.grpc_addr")));
     settings.put("performance.memory_budget", "64MiB");
@@ -149,9 +182,5 @@ public final class MemberBuilder {
     return settings.entrySet().stream()
         .map(setting -> "--" + setting.getKey() + "=" + setting.getValue())
         .toList();
-  }
-
-  private String list(Predicate<String> which, UnaryOperator<String> text) {
-    return voters.keySet().stream().filter(which).map(text).collect(Collectors.joining(","));
   }
 }

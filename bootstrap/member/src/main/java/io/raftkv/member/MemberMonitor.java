@@ -28,6 +28,7 @@ final class MemberMonitor implements Consumer<Throwable> {
   private volatile boolean isClosing;
   private volatile long silentNanos; // only the thread that follows writes it
   private boolean wasReady; // only for that thread
+  private boolean hasFailedReady; // only for that thread
   private @Nullable Thread asking; // only for that thread
 
   /**
@@ -118,6 +119,11 @@ final class MemberMonitor implements Consumer<Throwable> {
         wasReady = true;
       }
       MemberHealth now = health();
+      if (!hasServed && !hasFailedReady && now.code().equals("removed")) { // for good
+        program.execute(
+            () -> ready.completeExceptionally(new IllegalStateException(now.message())));
+        hasFailedReady = true;
+      }
       if (now.state() == State.FAILED) {
         end = now;
         awaitBriefly(

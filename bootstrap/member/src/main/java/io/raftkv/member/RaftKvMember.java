@@ -6,6 +6,7 @@ import io.raftkv.member.server.Server;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -39,12 +40,15 @@ public final class RaftKvMember implements AutoCloseable {
   private final String name;
   private final MemberRun run;
   private final MemberMonitor monitor;
+  private final MemberDirectory directory;
   private final Thread following;
   private final List<Runnable> onClose = new CopyOnWriteArrayList<>();
   private @Nullable RaftKvClient client; // guarded by this
   private boolean isClosed; // guarded by this
 
-  private RaftKvMember(String name, MemberRun run, MemberMonitor monitor) {
+  private RaftKvMember(
+      String name, MemberRun run, MemberMonitor monitor, MemberDirectory directory) {
+    this.directory = directory;
     this.name = name;
     this.run = run;
     this.monitor = monitor;
@@ -59,7 +63,15 @@ public final class RaftKvMember implements AutoCloseable {
    * @param directory the place of its data, which must outlast the process
    */
   public static MemberBuilder builder(String name, Path directory) {
-    return new MemberBuilder(name, directory);
+    return new MemberBuilder(name, Objects.requireNonNull(directory, "directory"));
+  }
+
+  /**
+   * Returns the builder of a member for tests. That member is a cluster of its own on a free port,
+   * and its data end with it.
+   */
+  public static MemberBuilder temporary() {
+    return new MemberBuilder("temporary", null).members("temporary=127.0.0.1:0");
   }
 
   static synchronized Server server() {
@@ -69,7 +81,11 @@ public final class RaftKvMember implements AutoCloseable {
     return loaded;
   }
 
-  static RaftKvMember start(String name, List<String> flags, Consumer<RaftKvClientBuilder> setUp) {
+  static RaftKvMember start(
+      String name,
+      List<String> flags,
+      Consumer<RaftKvClientBuilder> setUp,
+      MemberDirectory directory) {
     Server server = server();
     MemberMonitor monitor = new MemberMonitor(threadsOfCaller(), SILENCE_MAX);
     MemberThreads.ALL.add(monitor);
@@ -79,7 +95,7 @@ public final class RaftKvMember implements AutoCloseable {
       MemberRun run =
           MemberThreads.ALL.call(
               "raftkv-start", () -> server.start("MemberNode", MemberRun.class, flags));
-      member = new RaftKvMember(name, run, monitor);
+      member = new RaftKvMember(name, run, monitor, directory);
       member.openClient(setUp);
       hasStarted = true;
       return member;
@@ -135,12 +151,12 @@ public final class RaftKvMember implements AutoCloseable {
 
   /** Directs a builder to this member, and returns it. Its endpoints and TLS lose their effect. */
   public RaftKvClientBuilder clientBuilder(RaftKvClientBuilder builder) {
-    return builder.local(run.transport());
+    return builder.local(run.transport(), () -> health().message());
   }
 
   /**
    * Returns a future that completes when the member is first ready: it has a leader, and has caught
-   * up. It fails if the member fails or is closed before.
+   * up. It fails if the member fails, is closed, or is left out of its cluster before.
    */
   public CompletableFuture<Void> ready() {
     return monitor.ready();
@@ -190,6 +206,7 @@ public final class RaftKvMember implements AutoCloseable {
     monitor.close();
     LockSupport.unpark(following);
     awaitEnd(monitor, following);
+    directory.release();
   }
 
   private static void awaitEnd(MemberMonitor monitor, @Nullable Thread stopping) {

@@ -14,6 +14,7 @@ import io.raftkv.client.Outcome;
 import io.raftkv.client.RaftKvClient;
 import io.raftkv.client.RaftKvException;
 import io.raftkv.client.ReadOptions;
+import io.raftkv.client.WatchQuery;
 import java.io.File;
 import java.io.InputStream;
 import java.lang.management.ManagementFactory;
@@ -30,6 +31,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -65,7 +67,9 @@ final class GuestIT {
   private static Set<String> threads() {
     return Thread.getAllStackTraces().keySet().stream()
         .map(Thread::getName)
-        .filter(name -> !name.matches("ForkJoinPool.*|raftkv-member-callback|raftkv-java-timer"))
+        .filter(
+            name ->
+                !name.matches("ForkJoinPool.*|raftkv-member-callback|raftkv-java-(events|task)"))
         .collect(Collectors.toSet());
   }
 
@@ -157,6 +161,21 @@ final class GuestIT {
     assertEquals(MemberHealth.State.FAILED, member.health().state());
     member.close();
     assertEquals("kept", start().client().get("key").orElseThrow().utf8());
+  }
+
+  @Test
+  void theProgramsExecutorGetsNoThreadInTheGroupOfTheMember() throws Exception {
+    Executor pool = task -> new Thread(task).start();
+    RaftKvClient client =
+        ready(members.start(members.builder("a").client(own -> own.executor(pool)))).client();
+    CompletableFuture<ThreadGroup> group = new CompletableFuture<>();
+    client
+        .watch(WatchQuery.key("key"), _ -> group.complete(Thread.currentThread().getThreadGroup()))
+        .opened()
+        .join();
+
+    client.put("key", "");
+    assertEquals(Thread.currentThread().getThreadGroup(), group.get(30, SECONDS));
   }
 
   @Test

@@ -10,12 +10,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class MemberBuilderTest {
+  private static final Path DATA = Path.of("data");
+
   private static MemberBuilder builder(String name) {
-    return RaftKvMember.builder(name, Path.of("data")).members("a=h1:1, b=h2:2");
+    return RaftKvMember.builder(name, DATA).members("a=h1:1, b=h2:2");
   }
 
   private static void assertHas(MemberBuilder builder, String... flags) {
-    assertTrue(builder.flags().containsAll(List.of(flags)), builder.flags()::toString);
+    assertTrue(builder.flags(DATA).containsAll(List.of(flags)), builder.flags(DATA)::toString);
   }
 
   @Test
@@ -31,7 +33,7 @@ final class MemberBuilderTest {
   @Test
   void anotherInstanceIsALearnerAndNeedsItsAddress() {
     assertHas(builder("c").address("h3:3"), "--raft.raft_addr=h3:3", "--raft.learner=true");
-    assertThrows(IllegalArgumentException.class, builder("c")::flags);
+    assertThrows(IllegalArgumentException.class, () -> builder("c").flags(DATA));
   }
 
   @Test

@@ -14,6 +14,7 @@ import io.raftkv.trust.TlsException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.DoubleSupplier;
 import org.apache.logging.log4j.LogManager;
@@ -24,12 +25,19 @@ import org.jspecify.annotations.Nullable;
  * only types that both share. Thread-safe.
  */
 public final class MemberNode {
-  private final Node node;
-  private final LocalTransport transport;
+  private final Configuration configuration;
+  private final List<BiConsumer<List<String>, List<DoubleSupplier>>> meterReceivers =
+      new CopyOnWriteArrayList<>();
+  private volatile Running running;
+  private volatile @Nullable String failedRestart;
+  private volatile boolean isStopped;
+  private boolean mayRejoin = true; // only for the thread that asks for the health
 
-  private MemberNode(Node node) {
-    this.node = node;
-    transport = node.openLocalTransport();
+  private record Running(Node node, LocalTransport transport) {}
+
+  private MemberNode(Configuration configuration) {
+    this.configuration = configuration;
+    running = run(configuration);
   }
 
   /** Works as {@link InProcessNode#start(List)}. */
@@ -40,8 +48,13 @@ public final class MemberNode {
     } catch (ConfigException error) {
       throw new IllegalArgumentException(withoutFlags(error.line()));
     }
+    return new MemberNode(configuration);
+  }
+
+  private static Running run(Configuration configuration) {
     try {
-      return start(NodeComponent.createNodeInSharedJvm(configuration, Adapters.OWN));
+      new RemovedData(configuration).setAside();
+      return run(NodeComponent.createNodeInSharedJvm(configuration, Adapters.OWN));
     } catch (TlsException error) {
       throw new IllegalArgumentException(error.getMessage(), error);
     } catch (UncheckedIOException error) {
@@ -50,14 +63,14 @@ public final class MemberNode {
     }
   }
 
-  private static MemberNode start(Node node) {
-    MemberNode started = null;
+  private static Running run(Node node) {
+    Running started = null;
     try {
       String reason = node.start();
       if (reason != null) {
         throw new IllegalStateException(withoutFlags(reason));
       }
-      started = new MemberNode(node);
+      started = new Running(node, node.openLocalTransport());
       return started;
     } finally {
       if (started == null) {
@@ -76,24 +89,57 @@ public final class MemberNode {
   }
 
   public LocalTransport transport() {
-    return transport;
+    return (method, headers, request, timeout, listener) ->
+        running.transport().start(method, headers, request, timeout, listener);
   }
 
   /** Returns the code and the text of why {@code /ready} fails; null if the node is ready. */
   public Map.@Nullable Entry<String, String> notReady() {
-    NodeStatus.NotReady why = node.status().notReady();
+    NodeStatus.NotReady why = running.node().status().notReady();
+    mayRejoin &= why != null;
+    if (why != null
+        && mayRejoin
+        && why.code().equals("removed")
+        && new RemovedData(configuration).exist()) {
+      mayRejoin = false;
+      rejoin();
+      return notReady();
+    }
     return why == null ? null : Map.entry(why.code(), why.message());
+  }
+
+  /** Starts the node anew. It has only now learnt that it was removed while it did not run. */
+  private synchronized void rejoin() {
+    Node former = running.node();
+    former.stop();
+    try {
+      if (!isStopped) {
+        running = run(configuration);
+        for (var receiver : meterReceivers) {
+          ForwardedMeters.to(
+              former.meterRegistry(), (texts, _) -> receiver.accept(texts, List.of()));
+          ForwardedMeters.to(running.node().meterRegistry(), receiver);
+        }
+      }
+    } catch (IllegalStateException | IllegalArgumentException refused) {
+      failedRestart = String.valueOf(refused.getMessage());
+    }
   }
 
   /** Returns the code and the text of why only a restart helps; null if none is needed. */
   public Map.@Nullable Entry<String, String> fatalCondition() {
-    NodeStatus.FatalCondition why = node.status().fatalCondition();
+    String failure = failedRestart;
+    if (failure != null) {
+      return Map.entry("removed", failure);
+    }
+    NodeStatus.FatalCondition why = running.node().status().fatalCondition();
     return why == null ? null : Map.entry(why.code(), why.message());
   }
 
   /** Works as {@link ForwardedMeters#to}. */
-  public void forwardMeters(BiConsumer<List<String>, List<DoubleSupplier>> receiver) {
-    ForwardedMeters.to(node.meterRegistry(), receiver);
+  public synchronized void forwardMeters(BiConsumer<List<String>, List<DoubleSupplier>> receiver) {
+    meterReceivers.add(receiver);
+    ForwardedMeters.to(running.node().meterRegistry(), receiver);
   }
 
   /** Says in the node's log why it is about to stop. */
@@ -103,12 +149,14 @@ public final class MemberNode {
   }
 
   /** Works as {@link Node#stop}. */
-  public void stop() {
-    node.stop();
+  public synchronized void stop() {
+    isStopped = true;
+    running.node().stop();
   }
 
   /** Works as {@link Node#abort}. */
   public void abort() {
-    node.abort();
+    isStopped = true;
+    running.node().abort();
   }
 }

@@ -243,6 +243,7 @@ final class AlarmMonitor {
         System.nanoTime());
     rules.clocks(time.disagreement(), System.nanoTime());
     rules.duplicates(cluster.duplicates());
+    rules.voterList(replication.listDifference(), System.nanoTime());
     rules.vote(takesPart ? withheldVote() : null);
     Replication.Participation part = replication.participation();
     rules.comparison(part.mismatches(), part.clockAheadMillis());

@@ -160,7 +160,11 @@ public final class GroupLogs implements GroupAdapters {
 
   private Replication firstRaft(GroupValues files) {
     Path data = configuration.value(Settings.DATA_DIR);
-    StartMode startMode = StartRules.startMode(configuration, directory.seedMark());
+    StartMode startMode =
+        StartRules.isRejoining(configuration, directory)
+            ? new StartMode.Join()
+            : StartRules.startMode(configuration, directory.seedMark());
+    peers.network().listMembers(StartRules.voterList(configuration));
     RaftGroup group =
         new RaftGroup(
             raftOptions("", configuration.raftFolder(), data, startMode, ENTRY_BYTES_MAX),

@@ -90,6 +90,7 @@ public final class Peers implements ReplicaPeers {
   void serveJoins(UseCases useCases) {
     if (network != null) {
       ClusterTokens tokens = new ClusterTokens(configuration.value(Settings.CLUSTER_TOKEN));
+      network.belongTo(useCases.cluster());
       network
           .joinTransport()
           .serve(new PeerJoins(useCases.cluster(), useCases.admissionControl(), tokens));

@@ -1,6 +1,7 @@
 package io.raftkv.bootstrap.node;
 
 import io.raftkv.adapters.raft.options.StartMode;
+import io.raftkv.adapters.raft.options.VoterList;
 import io.raftkv.adapters.storage.directory.ConversionMark;
 import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.adapters.storage.directory.Plan;
@@ -70,6 +71,30 @@ final class StartRules {
     return configuration.value(Settings.BOOTSTRAP)
         ? new StartMode.CreateAlone(mayHavePeers)
         : new StartMode.ExistingDataOnly();
+  }
+
+  /**
+   * Returns whether the node has set its data aside. Its cluster exists, so it must create none.
+   */
+  static boolean isRejoining(Configuration configuration, DataDirectory directory) {
+    return directory.has(DataDirectory.REMOVED)
+        && !directory.has(DataDirectory.MEMBER)
+        && directory.newestSnapshot() == 0
+        && !configuration.value(Settings.JOIN_ADDR).isEmpty();
+  }
+
+  /**
+   * Returns the voters in the settings. Those of etcd's flags are often outdated, and count for
+   * nothing.
+   */
+  static VoterList voterList(Configuration configuration) {
+    Map<String, String> voters = configuration.value(Settings.INITIAL_CLUSTER);
+    return configuration.isOfEtcd()
+        ? VoterList.NONE
+        : new VoterList(
+            configuration.value(MemberSettings.CLUSTER_NAME),
+            voters,
+            configuration.value(MemberSettings.FOLLOW_LIST) && !voters.isEmpty());
   }
 
   /** Records outside the folder of the log that a standalone server has one. Blocks. */

@@ -8,6 +8,7 @@ import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.member.Member;
 import io.raftkv.adapters.raft.message.PeerStatus;
 import io.raftkv.adapters.raft.network.PeerNetwork;
+import io.raftkv.adapters.raft.options.VoterList;
 import io.raftkv.adapters.raft.replica.AppliedIndex;
 import io.raftkv.adapters.raft.replica.Members;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
@@ -68,7 +69,8 @@ public final class LocalStatus {
         info == null || logIsBusy ? -1 : info.lastTerm(), // the end is not up to date then
         condition(),
         securitySettings(),
-        clock.report());
+        clock.report(),
+        voterList());
   }
 
   /**
@@ -97,12 +99,24 @@ public final class LocalStatus {
         -1,
         null,
         securitySettings(),
-        clock.report());
+        clock.report(),
+        voterList());
   }
 
   /** Returns why this new node must not join the sender of the report; null if it may. */
   @Nullable String joinRefusal(PeerStatus member) {
-    return network.joinRefusal(member.securitySettings());
+    String stranger =
+        voterList()
+            .strangerReason(
+                identity.nodeId(), identity.address(), member.voterList(), member.members());
+    if (stranger != null) {
+      joinState.waitsBecause("this node joins no other cluster than its own: " + stranger);
+    }
+    return stranger == null ? network.joinRefusal(member.securitySettings()) : stranger;
+  }
+
+  private VoterList voterList() {
+    return identity.isInFirstGroup() ? network.voterList() : VoterList.NONE;
   }
 
   String unavailableReason() {

@@ -61,6 +61,12 @@ public final class PeerStatusTable {
     return last != null && nanoTime.getAsLong() - last.sinceNanos() >= STEADY.toNanos();
   }
 
+  /** Returns whether the node has reported, but not within this time. */
+  public boolean isSilentFor(String nodeId, Duration time) {
+    Received last = received.get(nodeId);
+    return last != null && nanoTime.getAsLong() - last.atNanos() > time.toNanos();
+  }
+
   /** Returns in which directions the calls for reports get through. */
   public InboundReachability reachability() {
     return reachability;

@@ -22,6 +22,7 @@ import io.raftkv.adapters.raft.rpc.PeerGroups;
 import io.raftkv.adapters.raft.rpc.ReleaseCheck;
 import io.raftkv.adapters.raft.rpc.TimelineCheck.Caller;
 import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.admin.Leadership;
 import io.raftkv.application.clock.StoreClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -79,6 +80,9 @@ public final class StatusGossip {
 
   /** The members at whose addresses the last answer came from another cluster. */
   private final Set<String> inOtherCluster = ConcurrentHashMap.newKeySet();
+
+  /** The members whose last answer was that they have no data. */
+  private final Set<String> emptied = ConcurrentHashMap.newKeySet();
 
   /** The nodes that did not respond when they were last asked. */
   private final UnreachablePeers unreachable = new UnreachablePeers(System::nanoTime);
@@ -246,6 +250,7 @@ public final class StatusGossip {
       String nodeId, long acknowledged, long askedNanos, CompletableFuture<PeerMessage> reply) {
     return reply.handle(
         (response, error) -> {
+          noteEmptied(nodeId, response);
           if (response
               instanceof PeerMessage.ReportReply(PeerStatus report, String rejectionReason)) {
             reports.reachability().answered(nodeId);
@@ -290,6 +295,21 @@ public final class StatusGossip {
           }
           return null;
         });
+  }
+
+  private void noteEmptied(String nodeId, @Nullable PeerMessage response) {
+    if (response instanceof PeerMessage.ReportReply(PeerStatus report, _)
+        && report.nodeId().equals(nodeId)
+        && report.clusterId() == null) {
+      emptied.add(nodeId);
+    } else {
+      emptied.remove(nodeId);
+    }
+  }
+
+  /** Returns whether the member answers, but has no data. */
+  public boolean isEmptied(String nodeId) {
+    return emptied.contains(nodeId);
   }
 
   /** Returns whether a node of another cluster answers at the member's address. */
@@ -430,7 +450,7 @@ public final class StatusGossip {
     Member member = identity.member();
     if (member == null
         && identity.isInFirstGroup()
-        && report.joined()
+        && (report.joined() || report.role().equals(Leadership.LEADER))
         && joinState.mode() instanceof StartMode.Join) {
       String unprotected = localStatus.joinRefusal(report);
       return unprotected == null ? "" : SETTING_MISSING + unprotected;

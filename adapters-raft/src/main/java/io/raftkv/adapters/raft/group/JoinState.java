@@ -11,6 +11,7 @@ public final class JoinState {
   private volatile boolean createdEmpty;
   private volatile @Nullable UUID clusterToCreate;
   private volatile @Nullable String expectedBy;
+  private volatile @Nullable String obstacle;
 
   public JoinState(StartMode configured) {
     this.configured = configured;
@@ -38,6 +39,16 @@ public final class JoinState {
 
   public @Nullable UUID clusterToCreate() {
     return clusterToCreate;
+  }
+
+  /** Notes why the node is not yet in a cluster, in words for people. */
+  public void waitsBecause(@Nullable String why) {
+    obstacle = why;
+  }
+
+  /** Returns why the node is not yet in a cluster; null if it does not know. */
+  public @Nullable String obstacle() {
+    return obstacle;
   }
 
   /** Notes that this process created the cluster without data. */

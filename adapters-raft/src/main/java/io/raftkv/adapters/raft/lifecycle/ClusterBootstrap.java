@@ -8,6 +8,7 @@ import io.raftkv.adapters.raft.group.ServingState;
 import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.member.Member;
 import io.raftkv.adapters.raft.message.PeerStatus;
+import io.raftkv.adapters.raft.options.VoterList;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -165,11 +166,13 @@ public final class ClusterBootstrap {
             "{} has data or belongs to an existing cluster; this node has no data, and joins as"
                 + " a new member",
             other.getKey());
+        joinState.waitsBecause(null);
         joinState.joinAsNewMember();
         return true;
       }
     }
     String expecting = joinState.expectedBy();
+    String otherList = otherListReason(others, members);
     if (!others.silent().isEmpty()) {
       logOnce(
           "waiting for "
@@ -185,6 +188,9 @@ public final class ClusterBootstrap {
               + " lost. This node creates no cluster, and waits until a member admits it;"
               + " if most nodes have lost their data, see raftkv recover");
       joinState.joinAsNewMember();
+    } else if (otherList != null) {
+      logOnce(otherList);
+      joinState.joinAsNewMember();
     } else if (System.nanoTime() - startNanos < listeningTime(members).toNanos()) {
       logOnce(
           "all first members answer: their cluster is created within "
@@ -197,8 +203,28 @@ public final class ClusterBootstrap {
     return false;
   }
 
-  /** Logs the text, unless it is the same as the last time. */
+  /** Returns why the members' lists allow no cluster yet, or null. Each list would get its own. */
+  private static @Nullable String otherListReason(
+      PeerProbe.Result others, Map<String, String> members) {
+    return others.responses().values().stream()
+        .map(PeerProbe.Response::report)
+        .filter(
+            report ->
+                report.voterList().isBinding() && !report.voterList().voters().equals(members))
+        .findAny()
+        .map(
+            report ->
+                "this node lists %s, but %s lists %s; a cluster is created once all have the same list"
+                    .formatted(
+                        VoterList.textOf(members),
+                        report.nodeId(),
+                        VoterList.textOf(report.voterList().voters())))
+        .orElse(null);
+  }
+
+  /** Reports the text, and logs it unless it is the same as the last time. */
   private void logOnce(String text) {
+    joinState.waitsBecause(text);
     if (!text.equals(lastLogged)) {
       lastLogged = text;
       LOG.info(text);

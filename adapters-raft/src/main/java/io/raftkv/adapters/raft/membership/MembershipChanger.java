@@ -10,6 +10,7 @@ import io.raftkv.adapters.raft.member.Member;
 import io.raftkv.adapters.raft.message.PeerMessage;
 import io.raftkv.adapters.raft.message.PeerStatus;
 import io.raftkv.adapters.raft.message.RegistrationText;
+import io.raftkv.adapters.raft.options.VoterList;
 import io.raftkv.adapters.raft.peer.PeerCalls;
 import io.raftkv.adapters.raft.replica.AdminResult;
 import io.raftkv.adapters.raft.replica.Members;
@@ -26,12 +27,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiFunction;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +48,8 @@ public final class MembershipChanger {
   private static final String CHANGE_IN_PROGRESS = "change_in_progress";
 
   private static final String OTHER_ROLE = "other_role";
+
+  private static final String MEMBERS_DIFFER = "members_differ";
 
   private static final Logger LOG = LogManager.getLogger(MembershipChanger.class);
   private static final Duration PREPARE_TIMEOUT = Duration.ofSeconds(5);
@@ -69,9 +74,12 @@ public final class MembershipChanger {
   private final PeerCalls peers;
   private final PeerStatusTable reports;
   private final StatusGossip gossip;
+  private final ListCheck list;
   private final ReentrantLock changing = new ReentrantLock();
 
-  public MembershipChanger(GroupContext context, PeerStatusTable reports, StatusGossip gossip) {
+  public MembershipChanger(
+      GroupContext context, PeerStatusTable reports, StatusGossip gossip, ListCheck list) {
+    this.list = list;
     this.group = context.options().group();
     this.identity = context.identity();
     this.current = context.current();
@@ -85,6 +93,47 @@ public final class MembershipChanger {
    * not lead, or does not yet.
    */
   public @Nullable ChangeReply make(PeerMessage.ChangeKind kind, String nodeId, String address) {
+    return asLeader((replica, info) -> make(replica, info, kind, nodeId, address));
+  }
+
+  /**
+   * Gives members their new addresses in one change, since they may have exchanged them. Leaves out
+   * a member whose new address another member keeps.
+   */
+  @Nullable ChangeReply move(Map<String, String> addresses) {
+    return asLeader(
+        (replica, info) -> {
+          Members members = info.members();
+          Map<String, String> moved = new TreeMap<>(addresses);
+          moved
+              .entrySet()
+              .removeIf(
+                  one -> {
+                    String known = members.address(one.getKey());
+                    return known == null || !hasMoved(one.getKey(), known, one.getValue());
+                  });
+          for (int round = moved.size(); round > 0; round--) {
+            Map<String, String> staying = new HashMap<>(members.all());
+            staying.keySet().removeAll(moved.keySet());
+            moved.values().removeIf(staying::containsValue);
+          }
+          Members next = members;
+          for (Map.Entry<String, String> one : moved.entrySet()) {
+            next = next.with(one.getKey(), one.getValue(), members.isLearner(one.getKey()));
+          }
+          ChangeReply reply = moved.isEmpty() ? null : change(replica, members, next, "");
+          if (reply instanceof ChangeReply.Done) {
+            LOG.info(
+                "{} uses the new addresses {}",
+                group.isEmpty() ? "the cluster" : group,
+                VoterList.textOf(moved));
+          }
+          return reply;
+        });
+  }
+
+  private @Nullable ChangeReply asLeader(
+      BiFunction<Replica, ReplicaInfo, @Nullable ChangeReply> change) {
     if (!changing.tryLock()) {
       return new ChangeReply.Refused(
           CHANGE_IN_PROGRESS,
@@ -96,25 +145,34 @@ public final class MembershipChanger {
       if (info == null || replica == null || !info.leads() || !info.leaderReady()) {
         return null;
       }
-      return switch (kind) {
-        case JOIN -> join(replica, info.members(), nodeId, address, false);
-        case ADMIT ->
-            info.members().registration(one -> one.hasAddress(address)) == null
-                ? notMember(info.members(), nodeId)
-                : join(replica, info.members(), nodeId, address, false);
-        case JOIN_AS_LEARNER -> join(replica, info.members(), nodeId, address, true);
-        case PROMOTE -> promote(replica, info, nodeId);
-        case REGISTER ->
-            register(replica, info.members(), RegistrationText.parse(address).getFirst());
-        case UNREGISTER ->
-            unregister(replica, info.members(), RegistrationText.parse(address).getFirst());
-        case REMOVE -> remove(replica, info.members(), nodeId);
-        case TRANSFER -> transfer(replica, info.members(), nodeId);
-        case STEP_DOWN -> stepDown(replica, info.members());
-      };
+      return change.apply(replica, info);
     } finally {
       changing.unlock();
     }
+  }
+
+  private @Nullable ChangeReply make(
+      Replica replica,
+      ReplicaInfo info,
+      PeerMessage.ChangeKind kind,
+      String nodeId,
+      String address) {
+    return switch (kind) {
+      case JOIN -> join(replica, info.members(), nodeId, address, false);
+      case ADMIT ->
+          info.members().registration(one -> one.hasAddress(address)) == null
+              ? notMember(info.members(), nodeId)
+              : join(replica, info.members(), nodeId, address, false);
+      case JOIN_AS_LEARNER -> join(replica, info.members(), nodeId, address, true);
+      case PROMOTE -> promote(replica, info, nodeId);
+      case REGISTER ->
+          register(replica, info.members(), RegistrationText.parse(address).getFirst());
+      case UNREGISTER ->
+          unregister(replica, info.members(), RegistrationText.parse(address).getFirst());
+      case REMOVE -> remove(replica, info.members(), nodeId);
+      case TRANSFER -> transfer(replica, info.members(), nodeId);
+      case STEP_DOWN -> stepDown(replica, info.members());
+    };
   }
 
   /**
@@ -145,6 +203,14 @@ public final class MembershipChanger {
           : notMember(members, nodeId);
     }
     PeerStatus report = gossip.poll(nodeId, address).join();
+    VoterList agreed = list.agreed(members);
+    if (report != null
+        && report.voterList().isBinding()
+        && agreed != null
+        && !agreed.voters().containsKey(nodeId)) {
+      return new ChangeReply.Refused(
+          MEMBERS_DIFFER, nodeId + " gets a vote once it is in the list of members; add it there");
+    }
     if (report == null
         || !report.nodeId().equals(nodeId)
         || !report.unavailableReason().isEmpty()
@@ -205,10 +271,19 @@ public final class MembershipChanger {
   private @Nullable ChangeReply join(
       Replica replica, Members members, String nodeId, String address, boolean learner) {
     String known = members.address(nodeId);
-    if (known == null) {
-      return admit(replica, members, nodeId, address, learner);
+    PeerStatus asking = list.isBinding() ? gossip.reportAt(address) : null;
+    VoterList its =
+        asking != null && asking.nodeId().equals(nodeId) ? asking.voterList() : VoterList.NONE;
+    if (known == null) { // a node with a binding list gets its vote from ListFollower
+      String obstacle = its.isBinding() ? list.obstacleToGrowth() : null;
+      return obstacle == null
+          ? admit(replica, members, nodeId, address, learner || its.isBinding())
+          : new ChangeReply.Refused(MEMBERS_DIFFER, obstacle);
     }
     if (!known.equals(address)) {
+      if (its.isBinding() && !gossip.isAt(nodeId, known) && hasLostItsData(nodeId, address)) {
+        return replace(replica, members, nodeId, address);
+      }
       boolean isRegistered =
           members.registration(one -> one.nodeId().equals(nodeId) && one.hasAddress(address))
               != null;
@@ -225,7 +300,7 @@ public final class MembershipChanger {
     if (hasLostItsData(nodeId, address)) {
       return replace(replica, members, nodeId, address);
     }
-    return learner == members.isLearner(nodeId)
+    return learner == members.isLearner(nodeId) || its.isBinding()
         ? new ChangeReply.Done(nodeId)
         : new ChangeReply.Refused(
             OTHER_ROLE,

@@ -286,6 +286,9 @@ public final class RaftClusterAdmin implements Cluster {
     if (network.groups().releases().refusalOf(name) != null) {
       return Member.OUTDATED;
     }
+    if (gossip.isEmptied(name) && identity.hasJoined()) {
+      return Member.LOST_DATA;
+    }
     return gossip.isInOtherCluster(name) ? Member.OTHER_CLUSTER : Member.UNREACHABLE;
   }
 

@@ -13,14 +13,16 @@ import io.raftkv.application.api.admin.Registration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
 /**
- * Looks for nodes at the registered addresses that the cluster does not use yet. The leader admits
- * a new node there, and follows a member that has moved there. Thread-safe.
+ * Looks for nodes at the registered or listed addresses that the cluster does not use yet. The
+ * leader admits a new node at a registered address, and follows a member that has moved.
+ * Thread-safe.
  */
 public final class RegisteredNodes {
   private static final Logger LOG = LogManager.getLogger(RegisteredNodes.class);
@@ -30,6 +32,7 @@ public final class RegisteredNodes {
   private final StatusGossip gossip;
   private final MembershipChanger membership;
   private final RaftThreads threads;
+  private final ListedAddresses listed;
   private final AtomicBoolean isLooking = new AtomicBoolean();
 
   /** The last refusal that was logged for each registration, so that it is logged once. */
@@ -39,7 +42,9 @@ public final class RegisteredNodes {
       CurrentReplica current,
       StatusGossip gossip,
       MembershipChanger membership,
-      RaftThreads threads) {
+      RaftThreads threads,
+      ListedAddresses listed) {
+    this.listed = listed;
     this.current = current;
 
     this.gossip = gossip;
@@ -54,7 +59,7 @@ public final class RegisteredNodes {
     if (info == null || replica == null) {
       return;
     }
-    if (info.members().registrations().isEmpty()) {
+    if (info.members().registrations().isEmpty() && listed.candidates(info.members()).isEmpty()) {
       replica.redirect(Map.of());
     } else if (!isLooking.getAndSet(true)) {
       threads.work(
@@ -86,9 +91,15 @@ public final class RegisteredNodes {
         found.put(one, one.nodeId());
       }
     }
+    Map<String, String> atListed = listed.moved(members);
+    atListed.forEach(
+        (name, address) -> moved.put(Objects.requireNonNull(members.address(name)), address));
     replica.redirect(moved); // if a majority has moved, the election itself needs the new addresses
     if (leads) {
       found.forEach(this::admit);
+    }
+    if (leads && !atListed.isEmpty()) {
+      var _ = membership.move(atListed); // a refusal is the same that AddressUpdater logs
     }
   }
 

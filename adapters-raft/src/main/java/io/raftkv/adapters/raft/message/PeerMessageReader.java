@@ -4,6 +4,7 @@ import io.raftkv.adapters.raft.member.Incarnation;
 import io.raftkv.adapters.raft.member.Release;
 import io.raftkv.adapters.raft.member.Timeline;
 import io.raftkv.adapters.raft.options.DebugFile;
+import io.raftkv.adapters.raft.options.VoterList;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Alarm;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
@@ -231,7 +232,8 @@ final class PeerMessageReader {
         lastLogTerm,
         condition,
         securitySettings,
-        storeTime);
+        storeTime,
+        in.hasRemaining() ? new VoterList(text(), pairs(), in.get() != 0) : VoterList.NONE);
   }
 
   /** Reads names and values by turns. */

@@ -2,6 +2,7 @@ package io.raftkv.adapters.raft.message;
 
 import io.raftkv.adapters.raft.member.Timeline;
 import io.raftkv.adapters.raft.options.DebugFile;
+import io.raftkv.adapters.raft.options.VoterList;
 import io.raftkv.application.api.admin.Alarm;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
 import io.raftkv.application.api.admin.Cluster.JoinRequest;
@@ -363,6 +364,15 @@ final class PeerMessageWriter {
     out.writeBoolean(settings != null);
     if (settings != null) {
       pairs(settings);
+    }
+    voterList(report.voterList());
+  }
+
+  private void voterList(VoterList list) throws IOException {
+    if (!list.equals(VoterList.NONE)) {
+      text(list.clusterName());
+      pairs(list.voters());
+      out.writeBoolean(list.isBinding());
     }
   }
 

@@ -2,6 +2,7 @@ package io.raftkv.adapters.raft.message;
 
 import io.raftkv.adapters.raft.member.Incarnation;
 import io.raftkv.adapters.raft.member.Release;
+import io.raftkv.adapters.raft.options.VoterList;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.clock.StoreClock;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param condition the condition of the node's store, disk and backups; null if it is not known
  * @param securitySettings the names of the security settings in force
  * @param storeTime the store's time at the node
+ * @param voterList the voters in the node's settings; none in a shard, and from 1.3.0
  */
 public record PeerStatus(
     String nodeId,
@@ -54,7 +56,8 @@ public record PeerStatus(
     long lastLogTerm,
     @Nullable NodeCondition condition,
     List<String> securitySettings,
-    StoreClock.Report storeTime) {
+    StoreClock.Report storeTime,
+    VoterList voterList) {
   public PeerStatus {
     members = List.copyOf(members);
     samples = List.copyOf(samples);

@@ -11,6 +11,7 @@ import io.raftkv.adapters.raft.options.PeerObserver;
 import io.raftkv.adapters.raft.options.PeerTls;
 import io.raftkv.adapters.raft.options.RaftMemory;
 import io.raftkv.adapters.raft.options.RaftOptions;
+import io.raftkv.adapters.raft.options.VoterList;
 import io.raftkv.adapters.raft.peer.PeerCalls;
 import io.raftkv.adapters.raft.peer.PeerChannels;
 import io.raftkv.adapters.raft.peer.PeerEndpoint;
@@ -19,6 +20,7 @@ import io.raftkv.adapters.raft.rpc.PeerGroups;
 import io.raftkv.adapters.raft.rpc.PeerSecurity;
 import io.raftkv.adapters.raft.rpc.TimelineCheck;
 import io.raftkv.application.admission.ConnectionLimit;
+import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.NodeCondition;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -56,6 +58,8 @@ public final class PeerNetwork implements AutoCloseable {
   private @Nullable LostWrites lostWrites; // guarded by this
   private volatile AdvertisedAddresses clients = AdvertisedAddresses.NONE;
   private volatile String origin = "";
+  private volatile VoterList voterList = VoterList.NONE;
+  private volatile @Nullable Cluster wholeCluster;
   private volatile Function<List<String>, @Nullable String> joinCheck = _ -> null;
   private volatile boolean stopping;
   private volatile boolean closed;
@@ -116,6 +120,25 @@ public final class PeerNetwork implements AutoCloseable {
   /** Returns the origin of the node's conversion from etcd; empty if it has none. */
   public String origin() {
     return origin;
+  }
+
+  /** Sets the voters that the node's settings name, before its first group is created. */
+  public void listMembers(VoterList list) {
+    voterList = list;
+  }
+
+  public VoterList voterList() {
+    return voterList;
+  }
+
+  /** Sets the cluster with all its groups, which refuses to remove a node that a shard needs. */
+  public void belongTo(Cluster all) {
+    wholeCluster = all;
+  }
+
+  /** Returns the cluster of {@link #belongTo}; null if there is only the first group. */
+  public @Nullable Cluster wholeCluster() {
+    return wholeCluster;
   }
 
   public AdvertisedAddresses clients() {

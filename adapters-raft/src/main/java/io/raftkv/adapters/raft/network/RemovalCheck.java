@@ -6,6 +6,7 @@ import io.raftkv.adapters.raft.message.AdvertisedAddresses;
 import io.raftkv.adapters.raft.message.PeerMessage;
 import io.raftkv.adapters.raft.message.PeerStatus;
 import io.raftkv.adapters.raft.options.NetworkOptions;
+import io.raftkv.adapters.raft.options.VoterList;
 import io.raftkv.adapters.raft.peer.PeerCalls;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import io.raftkv.application.api.admin.Leadership;
@@ -54,7 +55,11 @@ public final class RemovalCheck {
         && report.commitIndex() >= report.configurationIndex();
   }
 
-  private List<PeerStatus> reportsOf(Collection<String> addresses) {
+  /**
+   * Returns the reports of these nodes, which learn nothing of this one's cluster. Blocks for a
+   * second at most.
+   */
+  public List<PeerStatus> reportsOf(Collection<String> addresses) {
     PeerMessage request = new PeerMessage.Report(emptyReport());
     List<PeerStatus> reports = new CopyOnWriteArrayList<>();
     addresses.stream()
@@ -117,6 +122,7 @@ public final class RemovalCheck {
         -1,
         null,
         List.of(),
-        StoreClock.Report.NONE);
+        StoreClock.Report.NONE,
+        VoterList.NONE);
   }
 }

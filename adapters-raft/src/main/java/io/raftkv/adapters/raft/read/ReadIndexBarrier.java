@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,7 @@ public final class ReadIndexBarrier implements ReadBarrier {
 
   private final LocalIdentity identity;
   private final ServingState serving;
+  private volatile BooleanSupplier isRefusing = () -> false;
   private final CurrentReplica current;
   private final PeerCalls peers;
   private final LeaderConfirmation confirmation;
@@ -124,9 +126,15 @@ public final class ReadIndexBarrier implements ReadBarrier {
     return refusal == Refusal.DIVERGED || refusal == Refusal.REMOVED ? refusal : null;
   }
 
+  /** Sets when no read is served although the node takes part in Raft. */
+  public void refuseWhile(BooleanSupplier condition) {
+    isRefusing = condition;
+  }
+
   @Override
   public CompletableFuture<Reached> reach() {
     Refusal refusal = serving.refusal();
+    refusal = refusal == null && isRefusing.getAsBoolean() ? Refusal.RECOVERING : refusal;
     if (refusal != null) {
       return CompletableFuture.completedFuture(new Reached(refusal));
     }

@@ -7,6 +7,7 @@ import io.raftkv.adapters.raft.member.Incarnation;
 import io.raftkv.adapters.raft.member.Release;
 import io.raftkv.adapters.raft.message.AdvertisedAddresses;
 import io.raftkv.adapters.raft.message.PeerStatus;
+import io.raftkv.adapters.raft.options.VoterList;
 import io.raftkv.application.clock.StoreClock;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.state.ChangeListener;
@@ -56,7 +57,8 @@ final class DivergenceDetectorTest {
         1,
         null,
         List.of(),
-        StoreClock.Report.NONE);
+        StoreClock.Report.NONE,
+        VoterList.NONE);
   }
 
   @Test

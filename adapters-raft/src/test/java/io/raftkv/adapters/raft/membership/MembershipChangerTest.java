@@ -67,7 +67,9 @@ final class MembershipChangerTest {
         .thenReturn(CompletableFuture.completedFuture(new AdminResult.Done()));
     RaftOptions options = mock();
     when(options.group()).thenReturn("shard-1");
-    changer = new MembershipChanger(GroupContexts.of(options, identity, current), reports, gossip);
+    changer =
+        new MembershipChanger(
+            GroupContexts.of(options, identity, current), reports, gossip, mock());
   }
 
   private void stop(String nodeId) {

@@ -8,6 +8,7 @@ import io.raftkv.adapters.raft.member.Release;
 import io.raftkv.adapters.raft.message.AdvertisedAddresses;
 import io.raftkv.adapters.raft.message.PeerStatus;
 import io.raftkv.adapters.raft.message.PeerStatuses;
+import io.raftkv.adapters.raft.options.VoterList;
 import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.api.admin.Leadership;
 import io.raftkv.application.api.admin.NodeCondition;
@@ -64,7 +65,8 @@ final class TransferTargetTest {
             -1,
             null),
         List.of(),
-        StoreClock.Report.NONE);
+        StoreClock.Report.NONE,
+        VoterList.NONE);
   }
 
   /** Returns the report of a node in term 1 that has just started. */

@@ -9,6 +9,7 @@ import io.raftkv.adapters.raft.member.Incarnation;
 import io.raftkv.adapters.raft.member.Release;
 import io.raftkv.adapters.raft.member.Timeline;
 import io.raftkv.adapters.raft.options.DebugFile;
+import io.raftkv.adapters.raft.options.VoterList;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.Alarm;
 import io.raftkv.application.api.admin.Cluster.ChangeReply;
@@ -59,7 +60,8 @@ final class PeerMessageTest {
           6,
           null,
           List.of(),
-          StoreClock.Report.NONE);
+          StoreClock.Report.NONE,
+          VoterList.NONE);
   private static final PeerStatus NOBODY =
       new PeerStatus(
           "ä",
@@ -82,7 +84,8 @@ final class PeerMessageTest {
           -1,
           null,
           List.of(),
-          StoreClock.Report.NONE);
+          StoreClock.Report.NONE,
+          VoterList.NONE);
 
   private static final PeerStatus CONDITION =
       PeerStatuses.with(

@@ -3,6 +3,7 @@ package io.raftkv.adapters.raft.message;
 import io.raftkv.adapters.raft.log.LogPosition;
 import io.raftkv.adapters.raft.member.Incarnation;
 import io.raftkv.adapters.raft.member.Release;
+import io.raftkv.adapters.raft.options.VoterList;
 import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.clock.StoreClock;
 import io.raftkv.domain.OldestRelease;
@@ -49,7 +50,8 @@ public final class PeerStatuses {
         end.term(),
         null,
         List.of(),
-        StoreClock.Report.NONE);
+        StoreClock.Report.NONE,
+        VoterList.NONE);
   }
 
   /** Returns the same report of a node that does not serve, for this reason. */
@@ -98,6 +100,7 @@ public final class PeerStatuses {
         report.lastLogTerm(),
         condition,
         settings,
-        StoreClock.Report.NONE);
+        StoreClock.Report.NONE,
+        VoterList.NONE);
   }
 }

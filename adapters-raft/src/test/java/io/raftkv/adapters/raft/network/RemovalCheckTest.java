@@ -10,6 +10,7 @@ import io.raftkv.adapters.raft.message.AdvertisedAddresses;
 import io.raftkv.adapters.raft.message.PeerStatus;
 import io.raftkv.adapters.raft.options.NetworkOptions;
 import io.raftkv.adapters.raft.options.TestMemory;
+import io.raftkv.adapters.raft.options.VoterList;
 import io.raftkv.adapters.raft.replica.Members;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import io.raftkv.application.api.admin.Leadership;
@@ -52,7 +53,8 @@ final class RemovalCheckTest {
         2,
         null,
         List.of(),
-        StoreClock.Report.NONE);
+        StoreClock.Report.NONE,
+        VoterList.NONE);
   }
 
   private boolean followsTwice(PeerStatus... reports) {

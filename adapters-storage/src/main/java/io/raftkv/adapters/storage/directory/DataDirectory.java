@@ -75,6 +75,9 @@ public record DataDirectory(
   /** The file with the times of erasures. */
   public static final String ERASURE = "last-erasure";
 
+  /** The folder with the former data of a member inside a program, from before its removal. */
+  public static final String REMOVED = "removed";
+
   /** The default folder of the Raft log. */
   public static final String RAFT = "raft";
 

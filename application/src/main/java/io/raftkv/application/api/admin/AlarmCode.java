@@ -58,6 +58,8 @@ public enum AlarmCode {
   VOTE_WITHHELD("the node withholds its vote", null),
   /** A second server has run with a copy of a member's files. */
   MEMBER_DUPLICATED("two servers have a member's name", "the second server is gone"),
+  /** The voters are not those of the node's list. */
+  MEMBERS_DIFFER("the voters differ from the list of members", "the voters are those of the list"),
   /** The node is not ready, waiting does not help, and no other alarm names the cause. */
   NOT_SERVING("the node does not serve", "the node serves again");
 

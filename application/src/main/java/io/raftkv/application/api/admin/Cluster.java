@@ -197,6 +197,9 @@ public interface Cluster {
     /** The reason code of an unreachable member at whose address another cluster answers. */
     public static final String OTHER_CLUSTER = "other_cluster";
 
+    /** The reason of a member at whose address a node without data answers. */
+    public static final String LOST_DATA = "lost_data";
+
     /** The reason code of a member whose release is too old for the others. */
     public static final String OUTDATED = "outdated";
 

@@ -82,6 +82,23 @@ public interface Replication {
     return null;
   }
 
+  /**
+   * Returns how the voters differ from the list in this node's settings; null if that does not
+   * matter.
+   */
+  default @Nullable ListDifference listDifference() {
+    return null;
+  }
+
+  /**
+   * A difference between the voters and a node's list.
+   *
+   * @param text names both, and what to do
+   * @param stopsService whether the node serves no clients, since another cluster could have the
+   *     same list
+   */
+  record ListDifference(String text, boolean stopsService) {}
+
   /** Returns whether this node is about to vote again, and will open its log anew for that. */
   default boolean isRegainingVote() {
     return false;

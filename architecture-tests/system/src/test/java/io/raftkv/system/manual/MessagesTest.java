@@ -214,6 +214,8 @@ final class MessagesTest {
             case VOTE_WITHHELD -> "cluster.SilentFaultsIT#aMovedMemberVotesOnceTheMoveIsConfirmed";
             case MEMBER_DUPLICATED, NOT_SERVING ->
                 "operations.OversightsIT#nothingFailsInSilenceAndEachAlarmEnds";
+            case MEMBERS_DIFFER ->
+                "process.AdviceIT#aLoneNodeWithALongerListServesOnceTheOthersHaveStarted";
             case CONNECTIONS_FULL -> "process.AdviceIT#aFullPortNeedsAHigherLimit";
           };
       List<String> parts = List.of(test.split("#", 2));

@@ -316,6 +316,38 @@ final class AdviceIT {
     awaitNoAlarm(client, "member_silent");
   }
 
+  @Test
+  void aLoneNodeWithALongerListServesOnceTheOthersHaveStarted() {
+    List<String> members =
+        IntStream.range(0, 3).mapToObj(i -> "n" + i + "=127.0.0.1:" + LoopbackPort.next()).toList();
+    InProcessServer alone = listed(members.subList(0, 1), 0);
+    var _ = alone.awaitReady();
+    alone.stop();
+
+    String http = "127.0.0.1:" + LoopbackPort.next();
+    InProcessServer first = listed(members, 0, "--server.http-addr=" + http);
+    ServerClient client = connect(URI.create("http://" + http));
+    assertTrue(awaitAlarm(client, "members_differ").contains("start n1,n2"));
+
+    String join = "--raft.join-addr=raft://" + members.getFirst().split("=", 2)[1];
+    var _ = listed(members, 1, join);
+    var _ = listed(members, 2, join);
+    var _ = first.awaitReady();
+    awaitNoAlarm(client, "members_differ");
+  }
+
+  private InProcessServer listed(List<String> members, int number, String... more) {
+    List<String> flags = new ArrayList<>(List.of(more));
+    flags.addAll(
+        List.of(
+            "--raft.enabled",
+            "--raft.follow-list",
+            "--raft.node-id=n" + number,
+            "--raft.raft-addr=" + members.get(number).split("=", 2)[1],
+            "--raft.initial-cluster=" + String.join(",", members)));
+    return open(InProcessServer.start(folder.resolve("n" + number), flags.toArray(String[]::new)));
+  }
+
   private InProcessServer member(List<String> members, int number, String secret) {
     return open(
         InProcessServer.start(

@@ -172,6 +172,36 @@ final class ClusterCreationTest {
   }
 
   @Test
+  void serversThatLeadClustersOfTheirOwnStopServingUnderOneList() throws IOException {
+    for (String name : List.of("n1", "n2")) {
+      nodes.start(name, new StartMode.CreateAlone(false));
+      write(name, "a");
+      nodes.stop(name);
+    }
+    nodes.withLists().start("n1", nodes.together());
+    write("n1", "b"); // its list may only be outdated
+    nodes.start("n2", nodes.together());
+    for (String name : List.of("n1", "n2")) {
+      TestNodes.await(name + " stops", () -> nodes.get(name).node().listDifference() != null);
+      assertEquals(Refusal.RECOVERING, nodes.get(name).node().barrier().reach().join().refusal());
+    }
+  }
+
+  @Test
+  void aServerJoinsNoClusterOfWhichItListsNoMember() throws IOException {
+    nodes.withLists().start("n1", new StartMode.CreateAlone(false));
+    try (TestNodes others =
+        new TestNodes(folder.resolve("others"), 1_000_000).named("x", "y").withLists()) {
+      others.start("x", new StartMode.Join());
+      write("n1", "a");
+
+      ChangeReply reply =
+          nodes.get("n1").node().cluster().join(new JoinRequest("x", others.address("x"))).join();
+      assertTrue(reply.toString().contains("but has reached a cluster of n1="), reply::toString);
+    }
+  }
+
+  @Test
   void firstNodeThatHasLostItsDiskCreatesNoEmptyClusterBesideItsOwn() throws IOException {
     StartMode alone = new StartMode.CreateAlone(true);
     assertInstanceOf(LogStart.Ready.class, nodes.start("n1", alone).start());

@@ -90,6 +90,37 @@ final class MovedMemberTest {
   }
 
   @Test
+  void allMembersMoveAtOnceIfTheirListsSayWhere() throws IOException {
+    nodes.close();
+    nodes.named("n1", "n2", "n3").withLists();
+    start("n1", "n2", "n3");
+    String leader = nodes.leader();
+    TestNodes.await(
+        "the log has the new addresses",
+        () ->
+            nodes.get(leader).node().cluster().lastReported().stream()
+                .allMatch(one -> one.address().equals(nodes.address(one.id()))));
+    put();
+    awaitAll(2);
+  }
+
+  @Test
+  void membersThatExchangeTheirAddressesAnswerOnlyForThemselves() throws IOException {
+    nodes.close();
+    nodes.withLists().exchangeAddresses("n1", "n2");
+    nodes.exchangeAddresses("n2", "n3");
+    start("n1", "n2", "n3");
+    String leader = nodes.leader();
+    TestNodes.await(
+        "the log has the new addresses",
+        () ->
+            nodes.get(leader).node().cluster().lastReported().stream()
+                .allMatch(one -> one.address().equals(nodes.address(one.id()))));
+    put();
+    awaitAll(2);
+  }
+
+  @Test
   void anotherNodeWithTheNameOfAMemberDoesNotReplaceIt() throws IOException {
     String leader = nodes.leader();
     String stopped = nodes.other(leader);

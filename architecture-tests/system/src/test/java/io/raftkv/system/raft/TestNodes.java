@@ -10,6 +10,7 @@ import io.raftkv.adapters.raft.options.RaftMemory;
 import io.raftkv.adapters.raft.options.RaftObserver;
 import io.raftkv.adapters.raft.options.RaftOptions;
 import io.raftkv.adapters.raft.options.StartMode;
+import io.raftkv.adapters.raft.options.VoterList;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.codec.StorageBatchCodec;
 import io.raftkv.adapters.storage.member.MemberSnapshots;
@@ -75,6 +76,7 @@ final class TestNodes implements AutoCloseable {
   private final Map<String, Duration> clockErrors = new ConcurrentHashMap<>();
   private boolean hasRunningClocks;
   private boolean hasValueFiles;
+  private boolean hasLists;
   private Duration heartbeatTimeout = Duration.ofMillis(600);
 
   /** A running node and its state. */
@@ -104,6 +106,17 @@ final class TestNodes implements AutoCloseable {
   TestNodes withValueFiles() {
     hasValueFiles = true;
     return this;
+  }
+
+  /** Gives the nodes that start from now on the list of a server, with all present addresses. */
+  TestNodes withLists() {
+    hasLists = true;
+    return this;
+  }
+
+  /** Gives each of two stopped nodes the address of the other. */
+  void exchangeAddresses(String one, String other) {
+    addresses.put(one, addresses.put(other, address(one)));
   }
 
   String address(String name) {
@@ -218,6 +231,7 @@ final class TestNodes implements AutoCloseable {
   Running start(String name, StartMode startMode, UnaryOperator<ReplicatedState> between)
       throws IOException {
     PeerNetwork network = network(name);
+    network.listMembers(hasLists ? new VoterList("", addresses, false) : VoterList.NONE);
     GroupValues values =
         hasValueFiles
             ? new GroupValues(

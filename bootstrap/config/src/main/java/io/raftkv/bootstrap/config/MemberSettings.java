@@ -22,6 +22,12 @@ public final class MemberSettings {
           "",
           "keeps new clusters with the same raft.initial_cluster apart; the same on all "
               + "first members");
+  public static final Setting<Boolean> FOLLOW_LIST =
+      TABLE.own(
+          "raft.follow_list",
+          SettingType.BOOL,
+          "false",
+          "at every start, raft.initial_cluster names the voters, as for a member inside a service");
   public static final Setting<Boolean> AWAIT_ADMISSION =
       TABLE.own(
           "raft.await_admission",

@@ -36,7 +36,11 @@ public final class MemberAutoConfiguration {
   @Lazy(false)
   @ConditionalOnMissingBean
   RaftKvMember raftKvMember(MemberProperties properties) {
-    return properties.builder().start();
+    RaftKvMember member = properties.builder().start();
+    if (properties.temporary()) {
+      member.ready().join(); // it needs no other instance
+    }
+    return member;
   }
 
   @Bean

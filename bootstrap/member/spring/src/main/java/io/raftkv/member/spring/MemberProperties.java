@@ -17,11 +17,13 @@ import org.springframework.util.unit.DataSize;
  * @param enabled Whether this instance is a member. If not, it is a client of raftkv.endpoints.
  * @param name Name of this instance in the cluster.
  * @param directory Directory for the member's data, which must outlast the process.
- * @param members First voters of the cluster, each as name=host:port.
+ * @param members Voters of the cluster, each as name=host:port.
  * @param address Address of this instance for its peers, if it is not among the members. It then
  *     joins as a learner.
  * @param memory Part of the heap that the member may use: 64MB by default, and at least.
  * @param settings Further settings of the server by their names, such as raft.cluster_token.
+ * @param temporary Whether the member is one for tests, alone and with data that end with it. Its
+ *     name, directory, members and address are then ignored.
  */
 @ConfigurationProperties("raftkv.member")
 public record MemberProperties(
@@ -31,9 +33,10 @@ public record MemberProperties(
     @DefaultValue List<String> members,
     @DefaultValue("") String address,
     @Nullable DataSize memory,
-    @DefaultValue Map<String, String> settings) {
-  /** Returns a builder with these settings, for a bean of your own that needs further ones. */
-  public MemberBuilder builder() {
+    @DefaultValue Map<String, String> settings,
+    @DefaultValue("false") boolean temporary) {
+
+  private MemberBuilder lasting() {
     if (name.isEmpty() || directory.isEmpty() || members.isEmpty()) {
       throw new IllegalArgumentException(
           "a member needs raftkv.member.name, raftkv.member.directory and raftkv.member.members;"
@@ -44,6 +47,12 @@ public record MemberProperties(
     if (!address.isEmpty()) {
       builder.address(address);
     }
+    return builder;
+  }
+
+  /** Returns a builder with these settings, for a bean of your own that needs further ones. */
+  public MemberBuilder builder() {
+    MemberBuilder builder = temporary ? RaftKvMember.temporary() : lasting();
     if (memory != null) {
       builder.memory(memory.toBytes());
     }

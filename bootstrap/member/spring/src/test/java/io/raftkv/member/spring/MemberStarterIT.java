@@ -2,6 +2,7 @@ package io.raftkv.member.spring;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -98,6 +99,23 @@ final class MemberStarterIT {
       own.getUncaughtExceptionHandler().uncaughtException(own, new OutOfMemoryError("of a test"));
       assertEquals(LivenessState.BROKEN, state.get(30, SECONDS));
     }
+  }
+
+  @Test
+  void cachedContextsOfTestsEachHaveATemporaryMember() {
+    String[] properties = {
+      "raftkv.member.temporary=true", "spring.config.import=optional:raftkv:config/"
+    };
+    try (ConfigurableApplicationContext one = run(properties);
+        ConfigurableApplicationContext two = run(properties)) {
+      assertEquals(1, one.getBean(RaftKvClient.class).counter("c").next());
+      assertEquals(1, two.getBean(RaftKvClient.class).counter("c").next());
+      assertFalse(one.getEnvironment().getPropertySources().toString().contains("raftkv:config/"));
+    }
+    String why =
+        assertThrows(RuntimeException.class, () -> run("spring.config.import=raftkv:config/"))
+            .toString();
+    assertTrue(why.contains("Spring imports before the member starts"), why);
   }
 
   @Test
