@@ -1,6 +1,5 @@
 package io.raftkv.benchmarks.zookeeper;
 
-import io.raftkv.benchmarks.Benchmarks;
 import io.raftkv.benchmarks.cluster.RaftServers;
 import io.raftkv.benchmarks.cluster.Servers;
 import io.raftkv.benchmarks.cluster.ZooKeeperServers;
@@ -176,7 +175,7 @@ public final class CuratorComparison {
                 Path.of(System.getProperty("java.home"), "bin/java").toString(),
                 "-cp",
                 System.getProperty("java.class.path"),
-                Benchmarks.class.getName(),
+                "io.raftkv.benchmarks.Benchmarks",
                 "leader",
                 Boolean.toString(side.isOurs()),
                 side.firstAddress(),
