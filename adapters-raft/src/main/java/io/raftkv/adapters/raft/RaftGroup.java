@@ -159,9 +159,8 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     this.clock = clock;
     identity = network.identityIn(options, codec.newestFormat());
     threads = network.threadsOf(options);
-    context =
-        new GroupContext(
-            options, identity, new PeerCalls(network.connections(), options.group()), threads);
+    PeerCalls peers = new PeerCalls(network.connections(), options.group());
+    context = new GroupContext(options, identity, peers, threads);
     serving = context.serving();
     current = context.current();
     applied = context.applied();
@@ -204,8 +203,11 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     preference = new PreferenceHandover(context, network, reports, gossip, membership);
     cluster =
         new RaftClusterAdmin(context, network, reports, gossip, changes, elections, snapshots);
-    Seed seed = options.isFirst() ? Seed.parse(network.origin()) : null;
-    swap = new SwapCompletion(context, seed, changes);
+    swap = new SwapCompletion(context, seed(), changes);
+  }
+
+  private @Nullable Seed seed() {
+    return options.isFirst() ? Seed.parse(network.origin()) : null;
   }
 
   private Cluster.ChangeReply move(String nodeId, String address) throws InterruptedException {
