@@ -25,11 +25,15 @@ import org.jspecify.annotations.Nullable;
  * <p>Under load, callers send their next commands as soon as they have the results of the last. A
  * leader that is short of CPU time waits briefly for as many commands as it has just served.
  * Otherwise they would just miss each next entry. A lone caller waits only if it sends fewer
- * commands than the last entry had.
+ * commands than the last entry had. While no other node forwards batches, nothing waits: the
+ * leader's own batches are large already, and cores would be idle.
  */
 final class BatchMerger {
   /** The longest wait for as many commands as were just served. */
   static final Duration GATHER_MAX = Duration.ofMillis(5);
+
+  /** The time after a forwarded batch in which further ones are expected. */
+  static final Duration FORWARDING = Duration.ofMillis(100);
 
   private final Log log;
   private final Function<CommandBatch, ByteBuffer> encoder;
@@ -49,6 +53,8 @@ final class BatchMerger {
   private long expectedNanos; // until this time
   private boolean isGathering;
   private boolean isStopped;
+
+  private volatile long othersWriteUntil;
 
   /** The log of a leader. */
   interface Log {
@@ -76,6 +82,12 @@ final class BatchMerger {
     this.limits = limits;
     this.nanoTime = nanoTime;
     this.timer = timer;
+    othersWriteUntil = nanoTime.getAsLong();
+  }
+
+  /** Notes that another node has forwarded a batch. */
+  void noteForwarded() {
+    othersWriteUntil = nanoTime.getAsLong() + FORWARDING.toNanos();
   }
 
   /** Appends the batch. The result has the outcomes of only this batch's commands. */
@@ -198,7 +210,7 @@ final class BatchMerger {
 
   private synchronized void expectSuccessors(List<Waiting> served) {
     expected =
-        limits.turns().isBusy()
+        nanoTime.getAsLong() - othersWriteUntil < 0 && limits.turns().isBusy()
             ? waitingCommands + served.stream().mapToInt(Waiting::commands).sum()
             : 0;
     expectedNanos = nanoTime.getAsLong() + GATHER_MAX.toNanos();

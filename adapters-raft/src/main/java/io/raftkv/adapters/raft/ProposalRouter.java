@@ -349,6 +349,7 @@ final class ProposalRouter {
       return CompletableFuture.failedFuture(e);
     }
     long began = System.nanoTime();
+    merger.noteForwarded();
     return submit(batch, encoded)
         .thenApply(
             submitted -> {

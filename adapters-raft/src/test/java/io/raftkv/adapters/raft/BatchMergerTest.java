@@ -163,6 +163,7 @@ final class BatchMergerTest {
     while (commands < 5_000 || applied < entries.size()) {
       int step = random.nextInt(6);
       isBusy = commands < 4_000 && random.nextBoolean();
+      merger.noteForwarded();
       if (step < 3 && commands < 5_000) {
         results.add(submit(1 + random.nextInt(5), random.nextInt(600), 1));
       } else if (step < 5 && applied < entries.size()) {
@@ -186,6 +187,7 @@ final class BatchMergerTest {
   @Test
   void aBusyLeaderWaitsBrieflyForAsManyCommandsAsItHasServed() {
     isBusy = true;
+    merger.noteForwarded();
     var _ = submit(2, 1, 1);
     var _ = submit(3, 1, 1);
     entries.getLast().apply(1);
@@ -204,6 +206,7 @@ final class BatchMergerTest {
   @ValueSource(booleans = {true, false})
   void twoWritersOfSingleCommandsShareEntriesOnlyAtABusyLeader(boolean busy) {
     isBusy = busy;
+    merger.noteForwarded();
     var _ = submit(1, 1, 1);
     var _ = submit(1, 1, 1);
     entries.getLast().apply(1);
@@ -212,8 +215,20 @@ final class BatchMergerTest {
   }
 
   @Test
+  void aLeaderThatWritesAloneNeverWaits() {
+    isBusy = true;
+    merger.noteForwarded();
+    pass(BatchMerger.FORWARDING);
+    var _ = submit(1, 1, 1);
+    var _ = submit(1, 1, 1);
+    entries.getLast().apply(1);
+    assertEquals(List.of(1, 1), sizes());
+  }
+
+  @Test
   void aLoneWriterNeverWaits() {
     isBusy = true;
+    merger.noteForwarded();
     var _ = submit(5, 1, 1);
     entries.getLast().apply(1);
     var _ = submit(5, 1, 1);
