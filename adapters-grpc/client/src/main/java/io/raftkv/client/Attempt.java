@@ -24,6 +24,8 @@ final class Attempt<Q, R> extends ClientCall.Listener<R> {
   private @Nullable ClientCall<Q, R> call;
   private boolean cancelled;
   private volatile boolean sent;
+  private volatile @Nullable ClientCall<Q, R>
+      routed; // the call, if its response may name the leader
   private boolean responding; // used, like the response, only by the thread of the call's events
   private @Nullable R response;
 
@@ -64,6 +66,7 @@ final class Attempt<Q, R> extends ClientCall.Listener<R> {
               .withStreamTracerFactory(onSent(() -> sent = true));
       ClientCall<Q, R> begun = endpoint.channel().newCall(method, options);
       call = begun;
+      routed = LeaderRoute.isRouted(request) ? begun : null;
       begun.start(this, headers);
       begun.request(2); // a second response would be an error
       begun.sendMessage(request);
@@ -130,6 +133,10 @@ final class Attempt<Q, R> extends ClientCall.Listener<R> {
   public void onHeaders(Metadata headers) {
     responding = true;
     endpoint.recordTag(headers);
+    ClientCall<Q, R> write = routed;
+    if (write != null) {
+      endpoint.recordLeader(LeaderHint.of(headers, write.getAttributes()));
+    }
   }
 
   @Override

@@ -43,6 +43,8 @@ final class ClientCore {
   private final LockLeases lockLeases = new LockLeases();
   private final Losses losses;
   private final Router router = new Router(this);
+  private final LeaderRoute leader = new LeaderRoute(this);
+  private final OwnWrites ownWrites = new OwnWrites();
   private final NearestEndpoint nearest = new NearestEndpoint(this);
   private final WriteWindow window = new WriteWindow(WAITING_WRITES_MAX);
   private final String clientId;
@@ -100,6 +102,14 @@ final class ClientCore {
 
   Router router() {
     return router;
+  }
+
+  LeaderRoute leader() {
+    return leader;
+  }
+
+  OwnWrites ownWrites() {
+    return ownWrites;
   }
 
   NearestEndpoint nearest() {
@@ -213,6 +223,7 @@ final class ClientCore {
     closed = true;
     pending.forEach(Pending::clientClosed);
     router.close();
+    leader.close();
     endpoints.all().forEach(Endpoint::close);
     try {
       for (Endpoint endpoint : endpoints.all()) {

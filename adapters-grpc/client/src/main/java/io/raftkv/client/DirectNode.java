@@ -3,13 +3,13 @@ package io.raftkv.client;
 import com.google.protobuf.Empty;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoUtils;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The client's direct connection to a node, at the address that the node advertises. From the
@@ -39,10 +39,20 @@ final class DirectNode {
   private volatile boolean usable;
   private volatile long checkAt = System.nanoTime();
 
-  DirectNode(String address, String tag, ManagedChannel channel) {
+  private DirectNode(String address, String tag, ManagedChannel channel) {
     this.endpoint = new Endpoint(address, -1, channel); // never the client's current endpoint
     this.channel = channel;
     this.tag = tag;
+  }
+
+  /** Returns the node at an address; null if the address is unusable. Does not connect yet. */
+  static @Nullable DirectNode at(ClientCore core, String address, String tag) {
+    try {
+      return new DirectNode(
+          address, tag, Channels.toNode(core.settings(), address, core.threads()::execute));
+    } catch (IllegalArgumentException unusable) {
+      return null; // the client's own endpoints serve instead
+    }
   }
 
   /** Returns whether the node takes calls now. If not, a check may begin in the background. */
@@ -55,7 +65,8 @@ final class DirectNode {
           new Attempt<>(
               endpoint, response -> checked(tag.equals(endpoint.tag())), failure -> checked(false));
       background.execute(
-          () -> check.begin(CHECK, Empty.getDefaultInstance(), new Metadata(), CHECK_NANOS));
+          () ->
+              check.begin(CHECK, Empty.getDefaultInstance(), Endpoint.askingForTag(), CHECK_NANOS));
     }
     return false;
   }
@@ -79,8 +90,15 @@ final class DirectNode {
     checking.set(false);
   }
 
+  /** Avoids the node for a while after a failure at it that another node may not have. */
+  void failed(Endpoint at, AttemptFailure failure) {
+    if (endpoint.equals(at) && !failure.isClusterWide()) {
+      backOff();
+    }
+  }
+
   /** Sends no calls to the node until it has passed another check. */
-  void backOff() {
+  private void backOff() {
     checkAt = System.nanoTime() + (PAUSE_NANOS << Math.min(failures.get(), DOUBLINGS_MAX));
     usable = false;
   }

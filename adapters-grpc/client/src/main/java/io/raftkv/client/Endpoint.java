@@ -22,6 +22,7 @@ final class Endpoint {
       new AtomicLong(System.nanoTime() - RECONNECT_INTERVAL_NANOS);
 
   private volatile @Nullable String tag;
+  private volatile @Nullable LeaderHint leaderHint;
 
   Endpoint(String name, int index, ManagedChannel channel) {
     this.name = name;
@@ -34,6 +35,13 @@ final class Endpoint {
     return name;
   }
 
+  /** Returns the headers of a request that a node answers with its tag, even without shards. */
+  static Metadata askingForTag() {
+    Metadata headers = new Metadata();
+    headers.put(NODE, "?");
+    return headers;
+  }
+
   /** Records the node's tag from the headers of a response. */
   void recordTag(Metadata headers) {
     tag = headers.get(NODE);
@@ -42,6 +50,20 @@ final class Endpoint {
   /** Returns the tag of the node that responded last; null unless its store has shards. */
   @Nullable String tag() {
     return tag;
+  }
+
+  void recordLeader(@Nullable LeaderHint hint) {
+    leaderHint = hint;
+  }
+
+  /** Returns the leader that the last response to a write has named; null for none. */
+  @Nullable LeaderHint leaderHint() {
+    return leaderHint;
+  }
+
+  /** Returns whether a node has advertised this endpoint, which is none of the client's own. */
+  boolean isDirect() {
+    return index < 0;
   }
 
   int index() {

@@ -1,5 +1,6 @@
 package io.raftkv.client;
 
+import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -70,6 +71,12 @@ final class InterceptedCall<Q, R> extends ClientCall<Q, R> {
           outer = call;
           call.start(outermost, headers);
         });
+  }
+
+  @Override
+  public Attributes getAttributes() {
+    ClientCall<?, ?> call = started;
+    return call == null ? Attributes.EMPTY : call.getAttributes();
   }
 
   @Override

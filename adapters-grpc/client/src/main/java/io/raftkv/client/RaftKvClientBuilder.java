@@ -183,9 +183,9 @@ public final class RaftKvClientBuilder {
   }
 
   /**
-   * Sets whether calls about one key go straight to a node of the key's shard: true by default. The
-   * client then also connects to the addresses that the nodes advertise. Switch it off if all calls
-   * must pass a proxy.
+   * Sets whether writes and locks go straight to the leader, and calls about one key to a node of
+   * the key's shard: true by default. The client then also connects to the addresses that the nodes
+   * advertise. Switch it off if all calls must pass a proxy.
    */
   public RaftKvClientBuilder directRouting(boolean enabled) {
     directRouting = enabled;

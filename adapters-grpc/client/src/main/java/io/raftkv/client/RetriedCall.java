@@ -52,7 +52,10 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
   private Metadata sentHeaders = new Metadata();
   private boolean credentialsRejected; // once; a second rejection is final
   private boolean retryMayHelp; // whether a retry may help at an endpoint that was tried
+  private @Nullable Endpoint leader; // if the first attempt went straight to it
+  private long requiredRevision; // of a stale read; see OwnWrites
   private int attempts;
+  private boolean isLinearized;
   private boolean maybeDone;
   private boolean ended;
 
@@ -135,7 +138,9 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
   private void sendNext() {
     Q message = message();
     core.nearest().refresh();
-    Endpoint direct = core.router().pick(message);
+    Endpoint ofShard = core.router().pick(message);
+    Endpoint leading = ofShard == null ? core.leader().pick(message) : null;
+    Endpoint direct = ofShard == null ? leading : ofShard;
     Endpoint endpoint = null;
     Attempt<Q, R> next = null;
     lock.lock();
@@ -152,14 +157,25 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
         throw new IllegalStateException("the client has no endpoints");
       }
       tried.add(endpoint);
-      attempts++;
+      if (attempts++ == 0) {
+        leader = leading;
+        requiredRevision = core.ownWrites().requiredFor(message);
+      }
       Endpoint target = endpoint;
-      next = new Attempt<>(target, this::onResponse, failure -> failed(target, failure));
+      next =
+          new Attempt<>(
+              target,
+              response -> onResponse(target, message, response),
+              failure -> failed(target, failure));
       attempt = next;
     } finally {
       lock.unlock();
     }
 
+    sendWithHeaders(next, message);
+  }
+
+  private void sendWithHeaders(Attempt<Q, R> next, Q message) {
     if (message.getSerializedSize() > core.settings().maxMessageBytes()) {
       abandon(
           RaftKvException.REQUEST_TOO_LARGE,
@@ -169,7 +185,7 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
               + core.settings().maxMessageBytes());
       return;
     }
-    Attempt<Q, R> begun = next;
+
     CompletableFuture<Metadata> pendingHeaders =
         spec.anonymous() ? CompletableFuture.completedFuture(new Metadata()) : core.headers();
     if (!pendingHeaders.isDone()) {
@@ -181,7 +197,7 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
               if (headers != null) {
                 cancelTimer();
                 change.addTo(headers);
-                send(begun, message, headers);
+                send(next, message, headers);
               } else {
                 abandon(RaftKvException.CREDENTIALS_FAILED, CredentialSource.failureText(failure));
               }
@@ -199,16 +215,19 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
     RetryPolicy policy = core.settings().retry();
     int others;
     boolean isFirst;
+    boolean isAtLeader;
     lock.lock();
     try {
       sentHeaders = headers;
       isFirst = attempts == 1;
+      isAtLeader = next.endpoint().equals(leader);
       others = attempts < policy.maxAttempts() ? core.endpoints().untried(tried) : 0;
     } finally {
       lock.unlock();
     }
     boolean last = policy.maxAttempts() == 1 || spec.kind() == CallKind.CHANGE;
-    long nanos = last ? left : Math.min(left, policy.attemptTimeout().toNanos());
+    long usable = isAtLeader ? LeaderRoute.nanosFor(message, left) : left;
+    long nanos = last ? left : Math.min(usable, policy.attemptTimeout().toNanos());
     if (isFirst && share(next, message, headers, nanos)) {
       return;
     }
@@ -252,7 +271,50 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
     }
   }
 
-  private void onResponse(R response) {
+  private void onResponse(Endpoint endpoint, Q message, R response) {
+    boolean isFromLeader;
+    long required;
+    lock.lock();
+    try {
+      isFromLeader = endpoint.equals(leader);
+      required = requiredRevision;
+    } finally {
+      lock.unlock();
+    }
+    if (LeaderRoute.isRouted(message)) {
+      core.leader().answered(endpoint);
+    }
+    if (isFromLeader) {
+      core.ownWrites().acknowledgedByLeader(response);
+    } else if (required > 0) {
+      if (OwnWrites.revisionOf(response) < required && repeatAsLinearizable()) {
+        return;
+      }
+      core.ownWrites().seen(required);
+    }
+    convert(response);
+  }
+
+  /** Repeats a stale read that has missed the client's writes. Returns false for any other call. */
+  @SuppressWarnings("unchecked") // the request keeps its type
+  private boolean repeatAsLinearizable() {
+    lock.lock();
+    try {
+      Q stale = request;
+      if (requiredRevision == 0 || stale == null || isLinearized) {
+        return false;
+      }
+      isLinearized = true;
+      request = (Q) OwnWrites.linearizable(stale);
+      tried.clear();
+    } finally {
+      lock.unlock();
+    }
+    sendNext();
+    return true;
+  }
+
+  private void convert(R response) {
     T value;
     try {
       value = spec.toResult().apply(response);
@@ -286,6 +348,9 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
       succeed(expected);
       return;
     }
+    if (failure.status() == Status.Code.OUT_OF_RANGE && repeatAsLinearizable()) {
+      return; // the revision may be that of an own write
+    }
     Duration wait;
     AttemptFailure reason;
     lock.lock();
@@ -307,6 +372,9 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
     if (failure.isRetriable(spec.kind()) || failure.isForeign()) {
       core.endpoints().failed(endpoint);
       core.router().failed(endpoint, failure);
+      core.leader().failed(endpoint, failure);
+    } else if (failure.status() == Status.Code.UNAUTHENTICATED) {
+      core.leader().failed(endpoint, failure);
     }
     if (wait == null) {
       fail(reason);
@@ -322,6 +390,9 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
 
   /** Returns the wait before the next attempt, or null if there is none. Requires the lock. */
   private @Nullable Duration waitAfter(AttemptFailure failure) {
+    if (failure.status() == Status.Code.UNAUTHENTICATED && attempts == 1 && leader != null) {
+      return Duration.ZERO; // the leader may sign tokens with another secret than the endpoint
+    }
     if (failure.status() == Status.Code.UNAUTHENTICATED
         && !credentialsRejected
         && !spec.anonymous()) {

@@ -143,26 +143,13 @@ final class Router {
   }
 
   private @Nullable DirectNode node(Node named) {
-    try {
-      return nodes.computeIfAbsent(
-          named,
-          node ->
-              new DirectNode(
-                  node.getAddress(),
-                  node.getTag(),
-                  Channels.toNode(core.settings(), node.getAddress(), core.threads()::execute)));
-    } catch (IllegalArgumentException unusable) {
-      return null; // the client's own endpoints serve these keys
-    }
+    return nodes.computeIfAbsent(
+        named, node -> DirectNode.at(core, node.getAddress(), node.getTag()));
   }
 
   /** Avoids a node for a while after a failure that another node may not have. */
   void failed(Endpoint endpoint, AttemptFailure failure) {
-    for (DirectNode node : nodes.values()) {
-      if (node.endpoint.equals(endpoint) && !failure.isClusterWide()) {
-        node.backOff();
-      }
-    }
+    nodes.values().forEach(node -> node.failed(endpoint, failure));
   }
 
   void close() {

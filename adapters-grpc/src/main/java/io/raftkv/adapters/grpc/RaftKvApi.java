@@ -40,7 +40,9 @@ final class RaftKvApi {
     this.useCases = useCases;
     this.observer = observer;
     this.scans = scans;
-    routes = new RoutingTable(useCases.cluster(), useCases.shards());
+    routes =
+        new RoutingTable(
+            useCases.cluster(), useCases.shards(), useCases.admissionControl()::isLocalOnly);
   }
 
   /** Returns the description for a server, which also offers the further services. */

@@ -22,7 +22,7 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A client that knows one endpoint of a store whose keys from m to p are in a shard. */
+/** A client that knows one endpoint of a store. With shards, the keys from m to p are in one. */
 final class DirectRoutingTest {
   private final RealServer server = new RealServer();
   private final List<GrpcEndpoint> endpoints = new ArrayList<>();

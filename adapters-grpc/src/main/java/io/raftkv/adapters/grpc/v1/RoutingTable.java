@@ -2,19 +2,24 @@ package io.raftkv.adapters.grpc.v1;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ForwardingServerCall;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.raftkv.adapters.grpc.call.Fields;
+import io.raftkv.adapters.grpc.call.MethodRules;
 import io.raftkv.application.admission.Admission;
 import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.api.admin.Leadership;
 import io.raftkv.application.api.admin.Shards;
+import io.raftkv.domain.access.Action;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.protocol.v1.GetRoutesResponse;
 import io.raftkv.protocol.v1.GetRoutesResponse.Node;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,17 +28,22 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Tells clients which nodes have which keys. While there are shards, each response names its node
- * in a header. So clients know when to request routes, and whether an address leads to the node
- * that they expect. Thread-safe.
+ * in a header. So clients know when to request routes. Without shards, a follower names the leader
+ * when it answers a write. A node names itself on request, so that clients know whether an address
+ * leads to the node that they expect. Thread-safe.
  */
 public final class RoutingTable implements ServerInterceptor {
   static final Metadata.Key<String> NODE =
       Metadata.Key.of("raftkv-node", Metadata.ASCII_STRING_MARSHALLER);
+
+  private static final Metadata.Key<String> LEADER =
+      Metadata.Key.of("raftkv-leader", Metadata.ASCII_STRING_MARSHALLER);
 
   /** The name of this API among the addresses of a member. */
   private static final String API = "grpc";
@@ -44,18 +54,23 @@ public final class RoutingTable implements ServerInterceptor {
 
   private final Cluster cluster;
   private final Shards shards;
+  private final BooleanSupplier isLocalOnly;
   private volatile List<Served> served = List.of();
-  private volatile @Nullable String ownTag; // null while no shard serves
+  private volatile @Nullable String ownTag; // null until the node has caught up
+  private volatile @Nullable String
+      leader; // its tag and address; null unless clients should go there
 
   /** A shard's keys and its nodes, the leader first. */
   private record Served(KeyRange range, List<String> nodes) {}
 
-  public RoutingTable(Cluster cluster, Shards shards) {
+  /** Creates the table of a node, which may refuse callers on other machines. */
+  public RoutingTable(Cluster cluster, Shards shards, BooleanSupplier isLocalOnly) {
+    this.isLocalOnly = isLocalOnly;
     this.cluster = cluster;
     this.shards = shards;
   }
 
-  /** Reads the shards anew. Call this method at intervals. */
+  /** Reads the shards and the leader anew. Call this method at intervals. */
   public void refresh() {
     List<Served> now = new ArrayList<>();
     for (Shards.View shard : shards.recentList()) {
@@ -74,7 +89,20 @@ public final class RoutingTable implements ServerInterceptor {
         Comparator.comparing(
             shard -> bound(shard.range().from()), ByteString.unsignedLexicographicalComparator()));
     served = List.copyOf(now);
-    ownTag = now.isEmpty() ? null : tag(cluster.leadership().nodeId());
+    Leadership leadership = cluster.leadership();
+    ownTag = tag(leadership.nodeId());
+    leader = now.isEmpty() ? otherLeader(leadership) : null;
+  }
+
+  private @Nullable String otherLeader(Leadership leadership) {
+    String id = leadership.leaderId();
+    String address = leadership.leaderGrpcAddress();
+    return id == null
+            || address == null
+            || id.equals(leadership.nodeId())
+            || (isLocalOnly.getAsBoolean() && !LOOPBACK.matcher(address).matches())
+        ? null
+        : tag(id) + " " + address;
   }
 
   private String tag(String nodeId) {
@@ -123,18 +151,31 @@ public final class RoutingTable implements ServerInterceptor {
   @Override
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata request, ServerCallHandler<Q, R> next) {
+
     String tag = ownTag;
-    if (tag == null) {
-      return next.startCall(call, request);
+    String other = leader;
+    if (tag != null && (!served.isEmpty() || request.containsKey(NODE))) {
+      return next.startCall(with(call, NODE, tag), request);
     }
-    return next.startCall(
-        new ForwardingServerCall.SimpleForwardingServerCall<>(call) {
-          @Override
-          public void sendHeaders(Metadata headers) {
-            headers.put(NODE, tag);
-            super.sendHeaders(headers);
-          }
-        },
-        request);
+    if (other != null
+        && MethodRules.TABLE.action(call.getMethodDescriptor().getFullMethodName())
+            == Action.WRITE_KEYS
+        && call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)
+            instanceof InetSocketAddress caller) {
+      String seen = caller.getAddress().getHostAddress() + ":" + caller.getPort();
+      return next.startCall(with(call, LEADER, other + " " + seen), request);
+    }
+    return next.startCall(call, request);
+  }
+
+  private static <Q, R> ServerCall<Q, R> with(
+      ServerCall<Q, R> call, Metadata.Key<String> header, String value) {
+    return new ForwardingServerCall.SimpleForwardingServerCall<>(call) {
+      @Override
+      public void sendHeaders(Metadata headers) {
+        headers.put(header, value);
+        super.sendHeaders(headers);
+      }
+    };
   }
 }

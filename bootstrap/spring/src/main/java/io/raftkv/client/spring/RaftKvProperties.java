@@ -31,7 +31,7 @@ import org.springframework.util.ResourceUtils;
  * @param username User as whom the client logs in.
  * @param password Password of that user.
  * @param deadline Time for a call with all its retries.
- * @param directRouting Whether calls go straight to a node of the key's shard.
+ * @param directRouting Whether calls go straight to the leader, or to a node of the key's shard.
  * @param preferNearest Whether to use the endpoint with the shortest round trip.
  * @param tls Encryption of the connections.
  */
