@@ -80,6 +80,7 @@
 #  election_timeout: 2.4s
 #  listen_addrs: ""
 #  cluster_name: ""
+#  follow_list: false
 #  await_admission: false
 #  learner: false
 #  stop_when_removed: false

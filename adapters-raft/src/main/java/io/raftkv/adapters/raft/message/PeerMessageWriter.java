@@ -368,6 +368,7 @@ final class PeerMessageWriter {
     voterList(report.voterList());
   }
 
+  /** Only the last field can be left out. So a further one needs even an empty list before it. */
   private void voterList(VoterList list) throws IOException {
     if (!list.equals(VoterList.NONE)) {
       text(list.clusterName());

@@ -209,9 +209,10 @@ final class PeerMessageTest {
   void fieldsOfALaterVersionAreSkipped() throws MalformedBytesException {
     byte[] reply = new PeerMessage.ReportReply(REPORT, "no").toBytes();
     int length = ByteBuffer.wrap(reply).getInt(2);
-    ByteBuffer longer = ByteBuffer.allocate(reply.length + 3);
-    longer.put(reply, 0, 6 + length).put(new byte[] {1, 2, 3}).put(reply, 6 + length, 6);
-    longer.putInt(2, length + 3);
+    byte[] added = {0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 2, 3}; // an empty list of voters, and a new field
+    ByteBuffer longer = ByteBuffer.allocate(reply.length + added.length);
+    longer.put(reply, 0, 6 + length).put(added).put(reply, 6 + length, 6);
+    longer.putInt(2, length + added.length);
     assertEquals(new PeerMessage.ReportReply(REPORT, "no"), PeerMessage.of(longer.array()));
     byte[] refused = new PeerMessage.Refused(Refusal.DISK_FULL).toBytes();
     refused[refused.length - 1] = 'Y';

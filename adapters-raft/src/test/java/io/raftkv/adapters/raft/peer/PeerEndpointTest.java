@@ -164,6 +164,7 @@ final class PeerEndpointTest {
   /** Ratis asks every member for its vote, even a node that must not vote. */
   @Test
   void voteIsRefusedBeforeRatisSeesTheRequest() throws IOException {
+    when(ratis.getId()).thenReturn(RaftPeerId.valueOf("n1"));
     when(ratis.requestVote(any())).thenThrow(new IOException("Ratis was asked"));
     assertVoteRefused("its log is too short", CLUSTER, 5, 9);
     assertVoteRefused("Ratis was asked", CLUSTER, 5, 10);
@@ -206,6 +207,7 @@ final class PeerEndpointTest {
             .setServerRequest(
                 RaftRpcRequestProto.newBuilder()
                     .setRequestorId(RaftPeerId.valueOf("n2").toByteString())
+                    .setReplyId(RaftPeerId.valueOf("n1").toByteString())
                     .setRaftGroupId(
                         RaftGroupIdProto.newBuilder()
                             .setId(RaftGroupId.valueOf(cluster).toByteString())))
