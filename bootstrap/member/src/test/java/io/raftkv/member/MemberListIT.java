@@ -142,6 +142,21 @@ final class MemberListIT {
   }
 
   @Test
+  void aRemovedInstanceFindsItsClusterAtNewAddresses() {
+    deploy("abc");
+    at("a").client().put("key", "kept");
+    close();
+    deploy("ab");
+    awaitVoters("a", "ab");
+    close();
+
+    addresses.clear();
+    deploy("abc");
+    assertEquals("kept", at("c").client().get("key").orElseThrow().utf8());
+    awaitVoters("a", "abc");
+  }
+
+  @Test
   void aSurvivorSaysWhatItLacks() {
     deploy("abc");
     close();

@@ -8,7 +8,10 @@ import io.raftkv.adapters.raft.message.PeerStatus;
 import io.raftkv.adapters.raft.network.PeerNetwork;
 import io.raftkv.adapters.raft.network.RemovalCheck;
 import io.raftkv.adapters.raft.options.VoterList;
+import io.raftkv.adapters.raft.peer.PeerCalls;
 import io.raftkv.adapters.raft.replica.Members;
+import io.raftkv.adapters.raft.replica.ReplicaInfo;
+import io.raftkv.application.api.admin.Leadership;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -53,6 +56,27 @@ public final class ListedAddresses {
               }
             });
     return candidates;
+  }
+
+  /** Returns whether only the list may lead this node to its cluster's leader. Does not block. */
+  boolean mayBeLost(ReplicaInfo info) {
+    return list.isBinding() && info.leaderId() == null && identity.hasJoined();
+  }
+
+  /**
+   * Reports to a listed leader that does not have this node. So a node learns of its removal even
+   * if all members that it knows have moved or left meanwhile. Blocks.
+   */
+  void askForRemoval() {
+    for (PeerStatus report : strangers.reportsOf(list.voters().values())) {
+      String address = list.voters().get(report.nodeId());
+      if (address != null
+          && report.role().equals(Leadership.LEADER)
+          && Objects.equals(report.clusterId(), identity.clusterId())
+          && !report.members().contains(identity.nodeId())) {
+        var _ = gossip.pollWhenReady(report.nodeId(), address, PeerCalls.SHORT_TIMEOUT).join();
+      }
+    }
   }
 
   /** Returns the new addresses of the members that have moved, by their names. Blocks. */

@@ -59,13 +59,19 @@ public final class RegisteredNodes {
     if (info == null || replica == null) {
       return;
     }
-    if (info.members().registrations().isEmpty() && listed.candidates(info.members()).isEmpty()) {
+    boolean mayBeLost = listed.mayBeLost(info);
+    if (!mayBeLost
+        && info.members().registrations().isEmpty()
+        && listed.candidates(info.members()).isEmpty()) {
       replica.redirect(Map.of());
     } else if (!isLooking.getAndSet(true)) {
       threads.work(
           () -> {
             try {
               look(replica, info.members(), info.leads());
+              if (mayBeLost) {
+                listed.askForRemoval();
+              }
             } finally {
               isLooking.set(false);
             }
