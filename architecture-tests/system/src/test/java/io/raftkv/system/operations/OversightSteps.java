@@ -38,7 +38,7 @@ record OversightSteps(Deployment deployment, Mistake mistake) {
           node + " has got data that it cannot encrypt");
       ClusterNode other =
           site.nodes().stream().filter(one -> !one.equals(node)).findFirst().orElseThrow();
-      awaitAlarm(other, SickSteps.PROMPTLY, "member_silent", node + " does not answer");
+      awaitAlarm(other, SickSteps.PROMPTLY, "member_silent", node + " runs, but has lost its data");
       node.kill();
       deployment.moveAside(node.folder());
     }

@@ -247,7 +247,11 @@ final class RejoinIT {
     start(ALL, usualSettings);
     for (String name : ALL) {
       TestNodes.await(name + " waits", () -> nodes.get(name).node().participation().joining());
-      assertNull(nodes.get(name).node().participation().trouble());
+      TestNodes.await(
+          name + " says why",
+          () ->
+              String.valueOf(nodes.get(name).node().participation().trouble())
+                  .contains("expects this node to have data"));
       assertFalse(Files.exists(MemberSnapshots.memberFile(nodes.data(name))), name);
     }
     assertNull(nodes.get("n4").node().participation().trouble(), "the member must not be removed");
