@@ -74,9 +74,9 @@ final class EveryOperationTest {
             .flatMap(type -> type.getMethods().stream())
             .map(JavaCodeUnit::getName)
             .collect(toSet());
-    // The fake has no shards to route to, and puts share no messages within a process.
+    // The fake has no shards to route to, and calls share no messages within a process.
     assertEquals(
-        Set.of("GetRoutes", "PutEach"),
+        Set.of("GetRoutes", "Multiplex", "PutEach"),
         methodsExcept(name -> served.stream().anyMatch(name::equalsIgnoreCase)));
   }
 

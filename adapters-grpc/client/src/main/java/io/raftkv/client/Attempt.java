@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A single attempt of a client's call, at one endpoint. It reports its end once, unless it is
- * cancelled before it begins.
+ * cancelled before it begins, or while a stream carries it.
  */
 final class Attempt<Q, R> extends ClientCall.Listener<R> {
   private final Endpoint endpoint;
@@ -22,7 +22,9 @@ final class Attempt<Q, R> extends ClientCall.Listener<R> {
   private final Consumer<AttemptFailure> onFailure;
   private final ReentrantLock lock = new ReentrantLock(); // guards the call and its cancellation
   private @Nullable ClientCall<Q, R> call;
+  private @Nullable Runnable streamCancellation; // while a stream carries the request
   private boolean cancelled;
+  private volatile boolean isUpload;
   private volatile boolean sent;
   private volatile @Nullable ClientCall<Q, R>
       routed; // the call, if its response may name the leader
@@ -60,6 +62,11 @@ final class Attempt<Q, R> extends ClientCall.Listener<R> {
       if (cancelled) {
         return;
       }
+      sent = false; // a stream may have given the request back
+      isUpload = CallStreams.isUpload(request);
+      if (isUpload) {
+        endpoint.streams().countUploads(1);
+      }
       CallOptions options =
           CallOptions.DEFAULT
               .withDeadlineAfter(nanos, TimeUnit.NANOSECONDS)
@@ -76,23 +83,21 @@ final class Attempt<Q, R> extends ClientCall.Listener<R> {
     }
   }
 
-  /**
-   * Notes that another call carries the request, and will report its end. Returns false if the
-   * attempt is cancelled.
-   */
-  boolean beginShared() {
+  /** Sends the request in a stream. Returns false if none has taken it. */
+  boolean beginCarried(CarriedAttempt<?, R> carried, ClientThreads threads) {
     lock.lock();
     try {
-      sent |= !cancelled;
-      return !cancelled;
+      if (!cancelled) {
+        sent = true; // the result may come at once, on another thread
+        streamCancellation = endpoint.streams().carry(carried, threads);
+        if (streamCancellation == null) {
+          sent = false;
+        }
+      }
+      return streamCancellation != null;
     } finally {
       lock.unlock();
     }
-  }
-
-  /** Ends the attempt with the failure of the call that has carried it. */
-  void fail(AttemptFailure failure) {
-    onFailure.accept(failure);
   }
 
   Endpoint endpoint() {
@@ -111,6 +116,8 @@ final class Attempt<Q, R> extends ClientCall.Listener<R> {
       cancelled = true;
       if (call != null) {
         call.cancel("the caller does not wait for the answer any more", null);
+      } else if (streamCancellation != null) {
+        streamCancellation.run();
       }
     } finally {
       lock.unlock();
@@ -135,7 +142,7 @@ final class Attempt<Q, R> extends ClientCall.Listener<R> {
     endpoint.recordTag(headers);
     ClientCall<Q, R> write = routed;
     if (write != null) {
-      endpoint.recordLeader(LeaderHint.of(headers, write.getAttributes()));
+      endpoint.recordLeader(LeaderHint.of(headers.get(LeaderHint.HEADER), write.getAttributes()));
     }
   }
 
@@ -146,6 +153,9 @@ final class Attempt<Q, R> extends ClientCall.Listener<R> {
 
   @Override
   public void onClose(Status status, Metadata trailers) {
+    if (isUpload) {
+      endpoint.streams().countUploads(-1);
+    }
     R message = response;
     if (status.isOk() && message != null) {
       onResponse.accept(message);

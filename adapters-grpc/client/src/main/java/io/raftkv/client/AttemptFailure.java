@@ -67,7 +67,7 @@ record AttemptFailure(
         status.getCause());
   }
 
-  /** Returns the trailers that a put would have got in a call of its own. */
+  /** Returns the trailers that a carried call would have got by itself. */
   static Metadata trailers(PutEachResponse.Failure failure) {
     Metadata trailers = new Metadata();
     trailers.put(

@@ -38,7 +38,7 @@ final class ClientCore {
   private final ClientThreads threads;
   private final Endpoints endpoints;
   private final LeaseRenewals renewals = new LeaseRenewals(this);
-  private final SharedPuts sharedPuts = new SharedPuts(this);
+
   private final SpareLeases spareLeases = new SpareLeases(this);
   private final LockLeases lockLeases = new LockLeases();
   private final Losses losses;
@@ -78,7 +78,7 @@ final class ClientCore {
     try {
       pending.forEach(call -> call.endIfOverdue(nowNanos));
       renewals.send();
-      sharedPuts.sendWaiting();
+
     } catch (OutOfMemoryError stillFull) {
       return; // an error would end the repetition
     }
@@ -118,10 +118,6 @@ final class ClientCore {
 
   LeaseRenewals renewals() {
     return renewals;
-  }
-
-  SharedPuts sharedPuts() {
-    return sharedPuts;
   }
 
   SpareLeases spareLeases() {

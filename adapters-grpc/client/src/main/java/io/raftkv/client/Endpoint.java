@@ -21,6 +21,7 @@ final class Endpoint {
   private final AtomicLong reconnectedAt =
       new AtomicLong(System.nanoTime() - RECONNECT_INTERVAL_NANOS);
 
+  private final CallStreams streams = new CallStreams();
   private volatile @Nullable String tag;
   private volatile @Nullable LeaderHint leaderHint;
 
@@ -64,6 +65,10 @@ final class Endpoint {
   /** Returns whether a node has advertised this endpoint, which is none of the client's own. */
   boolean isDirect() {
     return index < 0;
+  }
+
+  CallStreams streams() {
+    return streams;
   }
 
   int index() {

@@ -8,16 +8,15 @@ import org.jspecify.annotations.Nullable;
 
 /** The leader as a follower names it, in a header that kv.proto describes. */
 record LeaderHint(String tag, String address) {
-  private static final Metadata.Key<String> HEADER =
+  static final Metadata.Key<String> HEADER =
       Metadata.Key.of("raftkv-leader", Metadata.ASCII_STRING_MARSHALLER);
 
   /**
-   * Returns the hint of a response; null if it has none. A hint that came through a proxy is
-   * ignored, since the calls may have to pass that proxy. The node has then seen another address
-   * than the connection has here.
+   * Returns the hint in the header of a response; null if it has none. A hint that came through a
+   * proxy is ignored, since the calls may have to pass that proxy. The node has then seen another
+   * address than the connection has here.
    */
-  static @Nullable LeaderHint of(Metadata headers, Attributes connection) {
-    String header = headers.get(HEADER);
+  static @Nullable LeaderHint of(@Nullable String header, Attributes connection) {
     if (header == null
         || !(connection.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR) instanceof InetSocketAddress own)) {
       return null;

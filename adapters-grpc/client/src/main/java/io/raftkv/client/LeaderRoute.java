@@ -5,7 +5,6 @@ import io.raftkv.protocol.v1.DeleteRequest;
 import io.raftkv.protocol.v1.GrantLeaseRequest;
 import io.raftkv.protocol.v1.LockRequest;
 import io.raftkv.protocol.v1.OrderedTxnRequest;
-import io.raftkv.protocol.v1.PutEachRequest;
 import io.raftkv.protocol.v1.PutRequest;
 import io.raftkv.protocol.v1.RevokeLeaseRequest;
 import io.raftkv.protocol.v1.SetTtlRequest;
@@ -26,7 +25,6 @@ final class LeaderRoute {
   private static final Set<Class<?>> ROUTED =
       Set.of(
           PutRequest.class,
-          PutEachRequest.class,
           DeleteRequest.class,
           SetTtlRequest.class,
           TxnRequest.class,

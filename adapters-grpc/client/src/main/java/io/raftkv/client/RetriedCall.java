@@ -3,8 +3,6 @@ package io.raftkv.client;
 import com.google.protobuf.MessageLite;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import io.raftkv.protocol.v1.PutRequest;
-import io.raftkv.protocol.v1.PutResponse;
 import io.raftkv.protocol.v1.RequestId;
 import java.time.Duration;
 import java.util.HashSet;
@@ -228,7 +226,7 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
     boolean last = policy.maxAttempts() == 1 || spec.kind() == CallKind.CHANGE;
     long usable = isAtLeader ? LeaderRoute.nanosFor(message, left) : left;
     long nanos = last ? left : Math.min(usable, policy.attemptTimeout().toNanos());
-    if (isFirst && share(next, message, headers, nanos)) {
+    if (isFirst && carry(next, message, headers, nanos)) {
       return;
     }
     callerContext.execute(() -> next.begin(spec.method(), message, headers, nanos));
@@ -239,17 +237,13 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
     }
   }
 
-  /** Leaves the attempt to a call that carries several puts. Returns whether that is possible. */
-  private boolean share(Attempt<Q, R> next, Q message, Metadata headers, long nanos) {
-    if (!(message instanceof PutRequest put)
-        || !change.equals(ChangeHeaders.NONE)
-        || !core.sharedPuts().takes(next.endpoint(), put)) {
-      return false;
-    }
-    @SuppressWarnings("unchecked") // only KV/Put has such a request
-    Attempt<PutRequest, PutResponse> ofPut = (Attempt<PutRequest, PutResponse>) next;
-    core.sharedPuts().add(new SharedPuts.Put(ofPut, put, headers, System.nanoTime() + nanos));
-    return true;
+  /** Leaves the attempt to a stream of calls. Returns whether that is possible. */
+  private boolean carry(Attempt<Q, R> next, Q message, Metadata headers, long nanos) {
+    return change.equals(ChangeHeaders.NONE)
+        && CallStreams.mayCarry(core.settings(), next.endpoint(), message)
+        && next.beginCarried(
+            new CarriedAttempt<>(next, spec.method(), message, headers, System.nanoTime() + nanos),
+            core.threads());
   }
 
   private Q message() {
@@ -371,6 +365,9 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
     }
     if (failure.isRetriable(spec.kind()) || failure.isForeign()) {
       core.endpoints().failed(endpoint);
+      if (!failure.isClusterWide()) {
+        endpoint.streams().retire();
+      }
       core.router().failed(endpoint, failure);
       core.leader().failed(endpoint, failure);
     } else if (failure.status() == Status.Code.UNAUTHENTICATED) {

@@ -13,6 +13,7 @@ import io.raftkv.adapters.grpc.server.GrpcOptions;
 import io.raftkv.adapters.grpc.server.GrpcServer;
 import io.raftkv.adapters.grpc.server.GrpcTlsDetection;
 import io.raftkv.adapters.grpc.server.ReloadingSslContext;
+import io.raftkv.adapters.grpc.v1.Multiplexer;
 import io.raftkv.adapters.grpc.v1.RoutingTable;
 import io.raftkv.application.admission.ConnectionLimit;
 import io.raftkv.application.admission.ServerTls;
@@ -55,19 +56,17 @@ public final class GrpcEndpoint {
   private final HealthStatusManager health; // guarded by itself
   private final LongLivedStreams streams;
   private final RoutingTable routes;
+  private final Multiplexer multiplexer;
   private boolean draining; // guarded by health
 
   private GrpcEndpoint(
-      GrpcServer server,
-      UseCases useCases,
-      HealthStatusManager health,
-      LongLivedStreams streams,
-      RoutingTable routes) {
+      GrpcServer server, UseCases useCases, HealthStatusManager health, RaftKvApi api) {
     this.server = server;
     this.useCases = useCases;
     this.health = health;
-    this.streams = streams;
-    this.routes = routes;
+    streams = api.streams();
+    routes = api.routes();
+    multiplexer = api.multiplexer();
   }
 
   /**
@@ -84,10 +83,17 @@ public final class GrpcEndpoint {
     GrpcServer.Api api = own.describe("raftkv-grpc", furtherServices(options, useCases, health));
     GrpcServer.Port port =
         new GrpcServer.Port(
-            options.host(), options.port(), "", false, (builder, _) -> configure(builder, options));
+            options.host(),
+            options.port(),
+            "",
+            false,
+            (builder, services) -> {
+              configure(builder, options);
+              own.multiplexer().serve(services);
+            });
     GrpcServer server =
         new GrpcServer(api, List.of(port), options.maxConnections(), useCases, observer);
-    GrpcEndpoint endpoint = new GrpcEndpoint(server, useCases, health, own.streams(), own.routes());
+    GrpcEndpoint endpoint = new GrpcEndpoint(server, useCases, health, own);
     endpoint.tick();
     server.start();
     return endpoint;
@@ -150,6 +156,7 @@ public final class GrpcEndpoint {
       reportServing(false); // liveness stays, since a stop needs no restart
     }
     server.drain();
+    multiplexer.drain();
   }
 
   /** Closes the port and all connections at once, as the end of the process would. */

@@ -2,6 +2,7 @@ package io.raftkv.adapters.grpc;
 
 import io.grpc.BindableService;
 import io.raftkv.adapters.grpc.call.AuthInterceptor;
+import io.raftkv.adapters.grpc.call.Carrier;
 import io.raftkv.adapters.grpc.call.LongLivedStreams;
 import io.raftkv.adapters.grpc.call.MethodRules;
 import io.raftkv.adapters.grpc.call.UnaryResponder;
@@ -16,6 +17,7 @@ import io.raftkv.adapters.grpc.v1.KvService;
 import io.raftkv.adapters.grpc.v1.LeaseService;
 import io.raftkv.adapters.grpc.v1.LockMessages;
 import io.raftkv.adapters.grpc.v1.LockService;
+import io.raftkv.adapters.grpc.v1.Multiplexer;
 import io.raftkv.adapters.grpc.v1.PutEach;
 import io.raftkv.adapters.grpc.v1.RoutingTable;
 import io.raftkv.application.admission.UseCases;
@@ -33,6 +35,7 @@ final class RaftKvApi {
   private final GrpcObserver observer;
   private final Executor scans;
   private final LongLivedStreams streams = new LongLivedStreams();
+  private final Multiplexer multiplexer = new Multiplexer();
   private final RoutingTable routes;
 
   RaftKvApi(GrpcOptions options, UseCases useCases, GrpcObserver observer, Executor scans) {
@@ -55,7 +58,7 @@ final class RaftKvApi {
     List<BindableService> services =
         new ArrayList<>(
             List.of(
-                new KvService(useCases, options, routes, putEach),
+                new KvService(useCases, options, routes, putEach, multiplexer),
                 new LeaseService(),
                 new LockService(locks),
                 new ElectionService(locks),
@@ -68,11 +71,15 @@ final class RaftKvApi {
         options.maxRequestBytes() + FRAME_BYTES,
         UnaryResponder::error,
         services,
-        List.of(putEach, routes, streams, auth));
+        List.of(Carrier.INTERCEPTOR, routes, streams, auth));
   }
 
   LongLivedStreams streams() {
     return streams;
+  }
+
+  Multiplexer multiplexer() {
+    return multiplexer;
   }
 
   RoutingTable routes() {

@@ -11,6 +11,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
@@ -81,6 +82,15 @@ final class LeaderRouteTest {
 
     leader.abort();
     writeUntil(client, () -> true);
+  }
+
+  @Test
+  void aWriteInAStreamLearnsTheLeader() {
+    RaftKvClient client = client(RealServer.name(follower), builder -> builder);
+    Endpoint own = CallStreamsTest.coreOf(client).endpoints().all().getFirst();
+    Polling.await(() -> client.get("k").isEmpty() && own.streams().isOpen(), "a stream is open");
+    client.put("k", "v");
+    assertEquals(RealServer.name(leader), Objects.requireNonNull(own.leaderHint()).address());
   }
 
   @Test

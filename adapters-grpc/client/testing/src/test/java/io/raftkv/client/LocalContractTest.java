@@ -103,7 +103,7 @@ final class LocalContractTest extends ClientContract {
     try (RaftKvClient hurt =
         RaftKvClient.builder().local(losing).deadline(never).retry(patient).build()) {
       var lost = hurt.async().put("a", "1");
-      ClientCore core = SharedPutsTest.coreOf(hurt);
+      ClientCore core = CallStreamsTest.coreOf(hurt);
 
       core.recover(System.nanoTime() + never.plusMinutes(1).toNanos());
 

@@ -214,7 +214,7 @@ final class SpareLeasesTest {
 
   @Test
   void aSpareLeaseServesAgainOnceItIsRenewed() {
-    SpareLeases spares = SharedPutsTest.coreOf(client).spareLeases();
+    SpareLeases spares = CallStreamsTest.coreOf(client).spareLeases();
     LeaseState state = other.leases().grant(HOUR);
     spares.add(NAME, LeaseTimes.of(state, System.nanoTime() - HOUR.toNanos() / 2));
 
@@ -224,7 +224,7 @@ final class SpareLeasesTest {
 
   @Test
   void anOldLeaseIsRevoked() {
-    SpareLeases spares = SharedPutsTest.coreOf(client).spareLeases();
+    SpareLeases spares = CallStreamsTest.coreOf(client).spareLeases();
     LeaseState state = other.leases().grant(HOUR);
     long now = System.nanoTime();
     spares.add(

@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Ends the streams of health, reflection and renewed leases when the server stops. They last as
  * long as their clients want, so the server would wait for them in vain. Watches of keys are ended
- * by their own hub. Thread-safe.
+ * by their own hub, and streams of calls by their multiplexer. Thread-safe.
  */
 public final class LongLivedStreams implements ServerInterceptor {
   private static final Problem STOPPING = Problems.of(Refusal.SHUTTING_DOWN);
@@ -29,6 +29,7 @@ public final class LongLivedStreams implements ServerInterceptor {
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     MethodDescriptor<Q, R> method = call.getMethodDescriptor();
     if (method.getType() == MethodDescriptor.MethodType.UNARY
+        || MethodRules.TABLE.isCarrier(method.getFullMethodName())
         || !(MethodRules.isPublic(method.getServiceName())
             || MethodRules.TABLE.isRequestStream(method.getFullMethodName()))) {
       return next.startCall(call, headers);

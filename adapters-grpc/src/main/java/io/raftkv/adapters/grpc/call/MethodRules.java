@@ -40,7 +40,7 @@ public final class MethodRules {
         LeaderElectionGrpc.getCampaignMethod(),
         LeaderElectionGrpc.getGetLeaderMethod());
     table.vital(LeaseGrpc.getRenewMethod(), LeaseGrpc.getKeepAliveMethod());
-    table.vital(KVGrpc.getPutEachMethod()); // the limits count each of its puts instead
+    table.carriers(KVGrpc.getPutEachMethod(), KVGrpc.getMultiplexMethod());
     return table.build();
   }
 
@@ -84,6 +84,7 @@ public final class MethodRules {
         LeaderElectionGrpc.getProclaimMethod(),
         LeaderElectionGrpc.getResignMethod());
     table.requireAtEachMessage(Action.WRITE_KEYS, LeaseGrpc.getKeepAliveMethod());
+    table.requireAtEachMessage(Action.READ_KEYS, KVGrpc.getMultiplexMethod());
     table.require(Action.COMPACT, KVGrpc.getCompactMethod());
   }
 

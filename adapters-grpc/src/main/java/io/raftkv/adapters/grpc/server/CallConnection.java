@@ -15,8 +15,9 @@ record CallConnection(ServerCall<?, ?> call, @Nullable Deadline deadline)
   /** Returns the connection of the call that the current thread starts. */
   static CallConnection of(ServerCall<?, ?> call) {
     LocalServerCall<?, ?> local = call.getAttributes().get(LocalServerCall.ITSELF);
+    Deadline own = local == null ? MetricsInterceptor.OWN_DEADLINE.get() : local.deadline();
     return new CallConnection(
-        call, local == null ? Context.current().getDeadline() : local.deadline());
+        call, own == null && local == null ? Context.current().getDeadline() : own);
   }
 
   /**

@@ -200,11 +200,13 @@ final class EarlyRefusals {
         int padding,
         boolean isLast)
         throws Http2Exception {
-      reading = Kind.of(headers);
-      Refused earlier = kinds.get(reading);
+      Kind kind = Kind.of(headers);
+      Refused earlier = kinds.get(kind);
       if (earlier == null || !earlier.excess().refusesAnother(nanosOf(headers.get(TIMEOUT)))) {
+        reading = kind;
         super.onHeadersRead(
             context, stream, headers, dependency, weight, isExclusive, padding, isLast);
+        reading = null; // a carried call has no headers, and must not stand for these
         return;
       }
       hasRefused = true;

@@ -18,12 +18,14 @@ public final class MethodTable {
   private final String login;
   private final Set<String> longLived;
   private final Set<String> vital;
+  private final Set<String> carriers;
 
   private MethodTable(Builder builder) {
     actions = Map.copyOf(builder.actions);
     requestStreams = Set.copyOf(builder.requestStreams);
     login = builder.login;
     vital = Set.copyOf(builder.vital);
+    carriers = Set.copyOf(builder.carriers);
     longLived = Set.copyOf(builder.longLived);
   }
 
@@ -49,7 +51,14 @@ public final class MethodTable {
 
   /** Returns whether the method keeps something alive, so that no rate limit may refuse it. */
   boolean isVital(String method) {
-    return vital.contains(method);
+    return vital.contains(method) || isCarrier(method);
+  }
+
+  /**
+   * Returns whether the method carries other calls, which limits and metrics count in its place.
+   */
+  public boolean isCarrier(String method) {
+    return carriers.contains(method);
   }
 
   /** Collects the rows of a table. For one thread. */
@@ -59,6 +68,7 @@ public final class MethodTable {
     private final String login;
     private final Set<String> longLived = new HashSet<>();
     private final Set<String> vital = new HashSet<>();
+    private final Set<String> carriers = new HashSet<>();
 
     /** Starts a table in which only the method for logging in needs no credentials. */
     public Builder(MethodDescriptor<?, ?> login) {
@@ -98,6 +108,13 @@ public final class MethodTable {
     public void vital(MethodDescriptor<?, ?>... methods) {
       for (MethodDescriptor<?, ?> method : methods) {
         vital.add(method.getFullMethodName());
+      }
+    }
+
+    /** Marks methods that carry other calls. */
+    public void carriers(MethodDescriptor<?, ?>... methods) {
+      for (MethodDescriptor<?, ?> method : methods) {
+        carriers.add(method.getFullMethodName());
       }
     }
 

@@ -3,6 +3,7 @@ package io.raftkv.adapters.grpc.server;
 import com.google.protobuf.MessageLite;
 import io.grpc.Context;
 import io.grpc.Contexts;
+import io.grpc.Deadline;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Grpc;
@@ -33,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 public final class MetricsInterceptor implements ServerInterceptor {
   /** The ids under which logs know the call. */
   public static final Context.Key<RequestTrace> TRACE = Context.key("trace");
+
+  /** The deadline of a carried call. That of a context would cost a timer for each call. */
+  public static final Context.Key<@Nullable Deadline> OWN_DEADLINE = Context.key("own deadline");
 
   static final Context.Key<ClientRequest> REQUEST = Context.key("client's request");
 
@@ -86,7 +90,7 @@ public final class MetricsInterceptor implements ServerInterceptor {
     return new SimpleForwardingServerCallListener<>(listener) {
       @Override
       public void onMessage(Q message) {
-        observer.received(sizeOf(message));
+        observer.received(ending.sizeOf(message));
         super.onMessage(message);
       }
 
@@ -121,7 +125,7 @@ public final class MetricsInterceptor implements ServerInterceptor {
 
       @Override
       public void sendMessage(R message) {
-        observer.sent(sizeOf(message));
+        observer.sent(ending.sizeOf(message));
         super.sendMessage(message);
         ending.request.answered();
       }
@@ -137,14 +141,11 @@ public final class MetricsInterceptor implements ServerInterceptor {
     };
   }
 
-  private static int sizeOf(Object message) {
-    return message instanceof MessageLite parsed ? parsed.getSerializedSize() : 0;
-  }
-
   /** The end of a call, which is reported once. */
   private final class Ending {
     private final ServerCall<?, ?> call;
     private final String name;
+    private final boolean isCarrier;
     private final ClientRequest request;
     private final RequestTrace trace;
     private final long began = System.nanoTime();
@@ -155,10 +156,16 @@ public final class MetricsInterceptor implements ServerInterceptor {
       this.call = call;
       this.name = "/" + call.getMethodDescriptor().getFullMethodName();
       this.trace = trace;
+      isCarrier = methods.isCarrier(call.getMethodDescriptor().getFullMethodName());
       request =
           new ClientRequest(
               CallConnection.of(call),
               methods.isVital(call.getMethodDescriptor().getFullMethodName()));
+    }
+
+    /** Returns 0 for the message of a carrier, whose calls count their own bytes. */
+    int sizeOf(Object message) {
+      return !isCarrier && message instanceof MessageLite parsed ? parsed.getSerializedSize() : 0;
     }
 
     void report(Status.Code code) {

@@ -44,6 +44,8 @@ import io.raftkv.protocol.v1.GetResponse;
 import io.raftkv.protocol.v1.GetRoutesRequest;
 import io.raftkv.protocol.v1.GetRoutesResponse;
 import io.raftkv.protocol.v1.KVGrpc;
+import io.raftkv.protocol.v1.MultiplexRequest;
+import io.raftkv.protocol.v1.MultiplexResponse;
 import io.raftkv.protocol.v1.OrderedTxnRequest;
 import io.raftkv.protocol.v1.OrderedTxnResponse;
 import io.raftkv.protocol.v1.PutEachRequest;
@@ -74,9 +76,16 @@ public final class KvService extends KVGrpc.KVImplBase {
   private final OrderedTxnMessages orderedMessages;
   private final WatchMessages watchMessages;
   private final RoutingTable routes;
+  private final Multiplexer multiplexer;
   private final ServerCallHandler<PutRequest, PutResponse> carriedPut;
 
-  public KvService(UseCases useCases, GrpcOptions options, RoutingTable routes, PutEach putEach) {
+  public KvService(
+      UseCases useCases,
+      GrpcOptions options,
+      RoutingTable routes,
+      PutEach putEach,
+      Multiplexer multiplexer) {
+    this.multiplexer = multiplexer;
     this.carriedPut = putEach.intercepted(ServerCalls.asyncUnaryCall(this::put));
     this.routes = routes;
     this.maxKeyBytes = options.maxKeyBytes();
@@ -199,6 +208,11 @@ public final class KvService extends KVGrpc.KVImplBase {
   @Override
   public void putEach(PutEachRequest request, StreamObserver<PutEachResponse> client) {
     PutEach.serve(request, client, carriedPut);
+  }
+
+  @Override
+  public StreamObserver<MultiplexRequest> multiplex(StreamObserver<MultiplexResponse> client) {
+    return multiplexer.open(client);
   }
 
   @Override

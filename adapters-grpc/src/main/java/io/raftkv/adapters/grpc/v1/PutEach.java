@@ -1,57 +1,36 @@
 package io.raftkv.adapters.grpc.v1;
 
-import com.google.protobuf.ByteString;
-import io.grpc.Context;
-import io.grpc.Contexts;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.raftkv.adapters.grpc.call.CarriedCall;
+import io.raftkv.adapters.grpc.call.Carrier;
 import io.raftkv.adapters.grpc.call.UnaryResponder;
-import io.raftkv.adapters.grpc.server.Statuses;
 import io.raftkv.application.problem.Problems;
 import io.raftkv.protocol.v1.KVGrpc;
 import io.raftkv.protocol.v1.PutEachRequest;
 import io.raftkv.protocol.v1.PutEachResponse;
-import io.raftkv.protocol.v1.PutEachResponse.Failure;
 import io.raftkv.protocol.v1.PutEachResponse.Result;
 import io.raftkv.protocol.v1.PutRequest;
 import io.raftkv.protocol.v1.PutResponse;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Serves {@code KV/PutEach} by making a call of {@code KV/Put} for each put. So admission, limits,
- * audit and metrics see no difference. It is an interceptor too, since a method's handler gets
- * neither its call nor the headers. Thread-safe.
+ * audit and metrics see no difference. Thread-safe.
  */
-public final class PutEach implements ServerInterceptor {
+public final class PutEach {
   private static final int PUTS_MAX = 128;
-  private static final Context.Key<Carrier> CARRIER = Context.key("carrier");
 
   private final List<ServerInterceptor> interceptors;
-
-  private record Carrier(ServerCall<?, ?> call, Metadata headers) {}
 
   /** Creates the method. Each put passes the interceptors, of which the last is called first. */
   public PutEach(List<ServerInterceptor> interceptors) {
     this.interceptors = List.copyOf(interceptors);
-  }
-
-  @Override
-  public <Q, R> ServerCall.Listener<Q> interceptCall(
-      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-    String method = call.getMethodDescriptor().getFullMethodName();
-    return method.equals(KVGrpc.getPutEachMethod().getFullMethodName())
-        ? Contexts.interceptCall(
-            Context.current().withValue(CARRIER, new Carrier(call, headers)), call, headers, next)
-        : next.startCall(call, headers);
   }
 
   /** Returns the handler of single puts behind the interceptors. */
@@ -78,29 +57,16 @@ public final class PutEach implements ServerInterceptor {
     }
     Results results = new Results(client, count);
     ((ServerCallStreamObserver<?>) client).setOnCancelHandler(results::cancel);
-    Carrier carrier = CARRIER.get();
+    Carrier carrier = Carrier.current();
     for (int i = 0; i < count; i++) {
-      results.newCall(carrier.call(), i).start(put, carrier.headers(), request.getPuts(i));
+      results.newCall(carrier, i).start(put, request.getPuts(i));
     }
   }
 
-  private static Result resultOf(CarriedCall.End<PutResponse> end) {
-    if (end.response() != null) {
-      return Result.newBuilder().setDone(end.response()).build();
-    }
-    Failure.Builder failure =
-        Failure.newBuilder()
-            .setCode(end.status().getCode().value())
-            .setDescription(Objects.requireNonNullElse(end.status().getDescription(), ""));
-    byte[] details = end.trailers().get(Statuses.DETAIL_BYTES);
-    if (details != null) {
-      failure.setDetails(ByteString.copyFrom(details));
-    }
-    String millis = end.trailers().get(Statuses.PUSHBACK);
-    if (millis != null) {
-      failure.setRetryAfterMillis(Long.parseLong(millis));
-    }
-    return Result.newBuilder().setFailure(failure).build();
+  private static Result resultOf(CarriedCall.Result<PutResponse> put) {
+    return put.response() == null
+        ? Result.newBuilder().setFailure(put.failure()).build()
+        : Result.newBuilder().setDone(put.response()).build();
   }
 
   /**
@@ -123,9 +89,16 @@ public final class PutEach implements ServerInterceptor {
       missing = count;
     }
 
-    synchronized CarriedCall<PutRequest, PutResponse> newCall(ServerCall<?, ?> carrier, int index) {
+    synchronized CarriedCall<PutRequest, PutResponse> newCall(Carrier carrier, int index) {
       var call =
-          new CarriedCall<>(carrier, KVGrpc.getPutMethod(), end -> add(index, resultOf(end)));
+          new CarriedCall<>(
+              carrier,
+              KVGrpc.getPutMethod(),
+              null,
+              (put, result) -> {
+                add(index, resultOf(result));
+                put.complete();
+              });
       open[index] = call;
       return call;
     }

@@ -1,8 +1,8 @@
 package io.raftkv.adapters.grpc.v1;
 
+import static io.raftkv.adapters.grpc.fixture.ServedCalls.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -27,8 +27,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 /** Puts that share a call are treated as if each had its own. */
@@ -151,14 +149,6 @@ final class PutEachTest {
       await(served.log::appending);
       call.cancel(true);
       await(() -> Collections.frequency(served.observed, PUT + "CANCELLED") == 2);
-    }
-  }
-
-  private static void await(BooleanSupplier condition) {
-    long end = System.nanoTime() + Duration.ofSeconds(20).toNanos();
-    while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() - end < 0, "timed out");
-      LockSupport.parkNanos(1_000_000);
     }
   }
 }
