@@ -166,12 +166,7 @@ public final class MemberBuilder {
     settings.put(
         "raft.initial_cluster",
         voters.entrySet().stream().map(Object::toString).collect(Collectors.joining(",")));
-    settings.put(
-        "raft.join_addr",
-        voters.keySet().stream()
-            .filter(voter -> !voter.equals(name))
-            .map(voter -> "raft://" + voters.get(voter))
-            .collect(Collectors.joining(",")));
+
     settings.put("raft.learner", Boolean.toString(!voters.containsKey(name)));
     settings.put("raft.follow_list", "true");
     settings.put("storage.data_dir", data.toString());

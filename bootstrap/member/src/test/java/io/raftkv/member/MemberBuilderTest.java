@@ -21,12 +21,11 @@ final class MemberBuilderTest {
   }
 
   @Test
-  void aVoterCanJoinAgainThroughTheOthers() {
+  void aVoterHasItsAddressFromTheList() {
     assertHas(
         builder("a"),
         "--raft.raft_addr=h1:1",
         "--raft.initial_cluster=a=h1:1,b=h2:2",
-        "--raft.join_addr=raft://h2:2",
         "--raft.learner=false");
   }
 

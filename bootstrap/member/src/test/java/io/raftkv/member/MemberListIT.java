@@ -113,6 +113,31 @@ final class MemberListIT {
   }
 
   @Test
+  void anEmptyInstanceThatListsOnlyItselfGivesWayToItsCluster() {
+    deploy("abc");
+    at("a").client().put("key", "kept");
+    start("c", "empty c", list("c"));
+    awaitSaying("c", "removed", "another cluster expects this node to have data");
+    assertEquals(
+        "kept", ready(start("c", "empty c", list("abc"))).client().get("key").orElseThrow().utf8());
+    awaitVoters("a", "abc");
+  }
+
+  @Test
+  void anotherSpellingOfTheAddressesIsFollowed() {
+    deploy("abc");
+    close();
+    addresses.replaceAll((_, address) -> address.replace("127.0.0.1", "localhost"));
+    deploy("abc");
+    await(
+        "the cluster has the host names",
+        () ->
+            at("a").client().cluster().members().stream()
+                .allMatch(member -> member.address().startsWith("localhost:")));
+    at("b").client().put("key", "");
+  }
+
+  @Test
   void anotherServiceStaysOut() {
     deploy("abc", "raft.cluster_name", "billing");
     start("d", "d", list("dec"));

@@ -61,14 +61,22 @@ final class StartRules {
         || (joins && !members.containsKey(configuration.value(Settings.NODE_ID)))) {
       return new StartMode.Join();
     }
-    if (!members.isEmpty()) {
+    // A lone node whose list counts may be a member that has lost its disk and its real list.
+    boolean isListedAlone =
+        !joins
+            && voterList(configuration).isBinding()
+            && members.equals(
+                Map.of(
+                    configuration.value(Settings.NODE_ID),
+                    configuration.value(Settings.RAFT_ADDR).toString()));
+    if (!members.isEmpty() && !isListedAlone) {
       return new StartMode.CreateTogether(
           members, joins, configuration.value(MemberSettings.CLUSTER_NAME) + converted.origin());
     }
     // Only nodes on other machines can outlive this node's disk.
     boolean mayHavePeers =
         PeerLinks.exposedAddress(configuration).isPresent() && !configuration.isOfEtcd();
-    return configuration.value(Settings.BOOTSTRAP)
+    return isListedAlone || configuration.value(Settings.BOOTSTRAP)
         ? new StartMode.CreateAlone(mayHavePeers)
         : new StartMode.ExistingDataOnly();
   }

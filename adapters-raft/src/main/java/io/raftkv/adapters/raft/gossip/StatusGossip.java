@@ -54,6 +54,8 @@ public final class StatusGossip {
   private static final String OTHER_CLUSTER = "other_cluster";
   private static final String LOST_DATA = "lost_data";
   private static final String DUPLICATE = "duplicate";
+  private static final String WAY_BACK =
+      "to let a server join again, move its folders away and start it with raft.join_addr. A member inside a service joins again at its next start with the cluster's list";
   private static final String SETTING_MISSING = "setting_missing: ";
 
   private final LocalIdentity identity;
@@ -465,7 +467,7 @@ public final class StatusGossip {
           + " at "
           + identity.address()
           + " belongs to another cluster (raft.initial_cluster must be the same on all nodes,"
-          + " and their data must be of one cluster; a node keeps its first list until a wipe)";
+          + " and their data must be of one cluster); decide whose data count before you empty any folder";
     }
     if (caller.isForeign()) {
       return OTHER_CLUSTER
@@ -510,7 +512,7 @@ public final class StatusGossip {
   /**
    * Returns whether another cluster expects this node to have data, while this node has just
    * created a cluster of its own. That happens if its disk was lost and it was started with
-   * raft.bootstrap as before.
+   * raft.bootstrap as before, or with a list that names only itself.
    */
   private boolean isExpectedBy(PeerStatus report) {
     UUID mine = identity.clusterId();
@@ -519,7 +521,9 @@ public final class StatusGossip {
         && report.clusterId() != null
         && !mine.equals(report.clusterId())
         && report.members().contains(identity.nodeId())
-        && current.members().all().size() <= 1;
+        && current.members().all().size() <= 1
+        // The remains of an old cluster must not make a service set its new data aside.
+        && (report.role().equals(Leadership.LEADER) || !ownReport().voterList().isBinding());
   }
 
   /**
@@ -568,8 +572,8 @@ public final class StatusGossip {
         Refusal.REMOVED,
         "another cluster expects this node to have data, but "
             + cause
-            + ", and the node has led a cluster of its own instead; remove the node from the old"
-            + " cluster, move its folders away and start it with raft.join_addr");
+            + ", and the node has led a cluster of its own instead; remove the node from the old cluster; "
+            + WAY_BACK);
   }
 
   /** Logs, once, that the node has lost its data but claims to belong to a cluster. */
@@ -607,10 +611,7 @@ public final class StatusGossip {
   /** Stores that this node was removed, so that it stays out, and stops serving. */
   private void leaveCluster() {
     changeMember(Member::markedRemoved);
-    serving.stop(
-        Refusal.REMOVED,
-        "it was removed from the cluster; to let it join again, move its data folders away and"
-            + " start it with raft.join_addr");
+    serving.stop(Refusal.REMOVED, "it was removed from the cluster; " + WAY_BACK);
   }
 
   /** Forgets the nodes that were removed. They may come back with a new folder. */

@@ -136,8 +136,7 @@ public final class ClusterBootstrap {
         ? null
         : expecting
             + " belongs to a cluster that expects this node to have data, but its folder is empty;"
-            + " check storage.data_dir, or start the node with raft.join_addr in place of"
-            + " raft.bootstrap";
+            + " check storage.data_dir, or start the node with that cluster's list of members, or with raft.join_addr in place of raft.bootstrap";
   }
 
   static boolean isOfLedOtherCluster(PeerProbe.Response response) {

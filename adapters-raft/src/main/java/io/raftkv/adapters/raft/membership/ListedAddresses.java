@@ -93,9 +93,21 @@ public final class ListedAddresses {
         .removeIf(
             member ->
                 !ours.contains(member.getKey())
-                    || gossip.isAt(
-                        member.getKey(), Objects.requireNonNull(members.address(member.getKey())))
+                    || staysAt(
+                        member.getKey(),
+                        Objects.requireNonNull(members.address(member.getKey())),
+                        member.getValue())
                     || !gossip.isAt(member.getKey(), member.getValue()));
     return candidates;
+  }
+
+  /**
+   * A binding list may give a new name to a member's socket, such as a host name for an address.
+   */
+  private boolean staysAt(String name, String known, String listed) {
+    PeerStatus report = gossip.memberAt(name, known);
+    return report != null
+        && !report.isRemoved()
+        && !(list.isBinding() && report.address().equals(listed));
   }
 }

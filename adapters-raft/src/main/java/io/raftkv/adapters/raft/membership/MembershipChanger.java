@@ -276,6 +276,11 @@ public final class MembershipChanger {
         asking != null && asking.nodeId().equals(nodeId) ? asking.voterList() : VoterList.NONE;
     if (known == null) { // a node with a binding list gets its vote from ListFollower
       String obstacle = its.isBinding() ? list.obstacleToGrowth() : null;
+      if (obstacle == null && its.isBinding() && members.all().containsValue(address)) {
+        obstacle =
+            address
+                + " is the address of another member, which leaves once a majority of the voters runs with the new list";
+      }
       return obstacle == null
           ? admit(replica, members, nodeId, address, learner || its.isBinding())
           : new ChangeReply.Refused(MEMBERS_DIFFER, obstacle);
@@ -311,8 +316,9 @@ public final class MembershipChanger {
   }
 
   /**
-   * Returns whether the member itself, with its data, now runs at the new address, and no longer at
-   * the known one. A copy of its folder, or another node with its name, is not the member.
+   * Returns whether the member itself, with its data, now runs at the new address. At the known one
+   * it no longer answers, or names the new one, which is then another spelling. A copy of its
+   * folder, or another node with its name, is not the member.
    */
   private boolean hasMoved(String nodeId, String known, String address) {
     if (nodeId.equals(identity.nodeId())) {
@@ -320,7 +326,10 @@ public final class MembershipChanger {
     }
     PeerStatus before = gossip.poll(nodeId, known).join();
     Member member = identity.member();
-    if (member == null || (before != null && before.nodeId().equals(nodeId))) {
+    if (member == null
+        || (before != null
+            && before.nodeId().equals(nodeId)
+            && !before.address().equals(address))) {
       return false;
     }
     Member.Peer peer = member.peers().get(nodeId);

@@ -329,9 +329,8 @@ final class AdviceIT {
     ServerClient client = connect(URI.create("http://" + http));
     assertTrue(awaitAlarm(client, "members_differ").contains("start n1,n2"));
 
-    String join = "--raft.join-addr=raft://" + members.getFirst().split("=", 2)[1];
-    var _ = listed(members, 1, join);
-    var _ = listed(members, 2, join);
+    var _ = listed(members, 1);
+    var _ = listed(members, 2);
     var _ = first.awaitReady();
     awaitNoAlarm(client, "members_differ");
   }

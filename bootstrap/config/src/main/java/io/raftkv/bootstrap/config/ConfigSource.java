@@ -96,6 +96,7 @@ public final class ConfigSource {
   private static Configuration checked(
       Map<String, Configuration.Assigned> values, EnvironmentSource variables, Rule links)
       throws ConfigException {
+    RaftRules.implyJoinAddresses(values);
     Configuration configuration = new Configuration(values);
     variables.refuseUnknown(configuration);
     HeapBudget.check(configuration);

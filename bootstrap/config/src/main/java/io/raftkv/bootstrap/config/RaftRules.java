@@ -2,10 +2,31 @@ package io.raftkv.bootstrap.config;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** The consistency checks across the {@code raft.*} settings. */
 final class RaftRules {
   private RaftRules() {}
+
+  /**
+   * Lets a node whose list counts join through the other listed nodes, unless it has other
+   * addresses for that. Without any, new nodes would create an empty cluster beside the one that
+   * they are to grow.
+   */
+  static void implyJoinAddresses(Map<String, Configuration.Assigned> values) {
+    Configuration given = new Configuration(values);
+    if (given.value(MemberSettings.FOLLOW_LIST) && given.value(Settings.JOIN_ADDR).isEmpty()) {
+      List<String> others =
+          given.value(Settings.INITIAL_CLUSTER).entrySet().stream()
+              .filter(listed -> !listed.getKey().equals(given.value(Settings.NODE_ID)))
+              .map(listed -> "raft://" + listed.getValue())
+              .toList();
+      values.put(
+          Settings.JOIN_ADDR.name(),
+          new Configuration.Assigned(
+              String.join(",", others), others, given.origin(Settings.INITIAL_CLUSTER)));
+    }
+  }
 
   static void check(Configuration configuration) throws ConfigException {
     List<Setting<?>> given = new ArrayList<>();

@@ -54,6 +54,27 @@ final class ConfigSourceTest {
     assertFalse(configuration.isSet(Settings.HTTP_ADDR));
   }
 
+  @Test
+  void aNodeWhoseListCountsJoinsThroughTheOtherListedNodes() {
+    Map<String, String> listed =
+        Map.of(
+            "RAFTKV_RAFT__ENABLED",
+            "true",
+            "RAFTKV_RAFT__NODE_ID",
+            "a",
+            "RAFTKV_RAFT__RAFT_ADDR",
+            "127.0.0.1:1",
+            "RAFTKV_RAFT__INITIAL_CLUSTER",
+            "a=127.0.0.1:1,b=127.0.0.1:2");
+    assertEquals(List.of(), run(listed).value(Settings.JOIN_ADDR));
+    assertEquals(
+        List.of("raft://127.0.0.1:2"), run(listed, "--raft.follow-list").value(Settings.JOIN_ADDR));
+    assertEquals(
+        List.of("raft://127.0.0.1:3"),
+        run(listed, "--raft.follow-list", "--raft.join-addr=raft://127.0.0.1:3")
+            .value(Settings.JOIN_ADDR));
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
