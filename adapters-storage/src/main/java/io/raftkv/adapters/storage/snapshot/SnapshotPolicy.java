@@ -50,8 +50,12 @@ final class SnapshotPolicy {
    */
   private static final double JITTER = 0.2;
 
-  /** The time after the last snapshot, or after the start, from which a cheap one is due. */
-  private static final long OLD_SECONDS = 60;
+  /**
+   * The time from which a cheap snapshot is due, for each MiB of the newest one and for each group.
+   */
+  private static final long OLD_SECONDS_PER_MIB = 10;
+
+  private static final long OLD_SECONDS_MAX = 60;
 
   /** A snapshot is cheap if the log weighs this many times as much. */
   private static final int LOG_PER_CHEAP_SNAPSHOT = 4;
@@ -164,7 +168,15 @@ final class SnapshotPolicy {
     return every == 0
         && weight() >= LOG_PER_CHEAP_SNAPSHOT * Math.max(SNAPSHOT_BYTES_MIN, newestBytes)
         && (double) TimeUnit.NANOSECONDS.toSeconds(nanos.getAsLong() - startedNanos)
-            >= factor * OLD_SECONDS;
+            >= factor * (double) oldSeconds();
+  }
+
+  /**
+   * Returns the time after the last snapshot, or after the start, from which a cheap one is due.
+   */
+  private long oldSeconds() {
+    long mebibytes = 1 + (newestBytes >> 20);
+    return Math.min(OLD_SECONDS_MAX, OLD_SECONDS_PER_MIB * mebibytes * groups.getAsInt());
   }
 
   private long weight() {

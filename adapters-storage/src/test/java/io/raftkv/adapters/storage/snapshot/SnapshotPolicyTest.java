@@ -108,16 +108,18 @@ final class SnapshotPolicyTest {
 
   @ParameterizedTest
   @CsvSource({
-    "a small store, 0, 0, 0.5, 60, 400, true",
-    "too early, 0, 0, 0.5, 59, 9000, false",
-    "a short interval, 0, 0, 0, 49, 400, true",
-    "a long interval, 0, 0, 1, 71, 400, false",
+    "a small store, 0, 0, 0.5, 10, 400, true",
+    "too early, 0, 0, 0.5, 9, 9000, false",
+    "a short interval, 0, 0, 0, 8, 400, true",
+    "a long interval, 0, 0, 1, 11, 400, false",
+    "too early for its size, 0, 2, 0.5, 29, 9000, false",
+    "a minute at most, 0, 9, 0.5, 60, 9000, true",
     "few entries, 0, 0, 0.5, 86400, 300, false",
     "a larger snapshot, 0, 5, 0.5, 86400, 3300, false",
     "a log that pays for it, 0, 5, 0.5, 60, 3400, true",
     "a count, 10000, 0, 0.5, 86400, 9000, false"
   })
-  void aCheapSnapshotIsDueAfterAMinute(
+  void aCheapSnapshotIsDueAfterSeconds(
       String name,
       int every,
       int snapshotMib,
@@ -135,7 +137,7 @@ final class SnapshotPolicyTest {
     tested.snapshotStarted();
     assertEquals(counted + (isDue ? 1 : 0), Adaptation.EARLY_SNAPSHOT.count());
     tested.applied(entries, entries, entries * 100L);
-    assertFalse(tested.isDue(), "the minute has begun anew");
+    assertFalse(tested.isDue(), "the interval has begun anew");
   }
 
   @Test
