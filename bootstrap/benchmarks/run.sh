@@ -38,7 +38,7 @@ case ${KEYS:-}${FIRST:-}${SECOND:-}${ROUNDS:-} in *[!0-9]*) fail "KEYS, FIRST, S
 case ${VARIANT:-a=} in [!=]*=*) ;; *) fail "VARIANT is NAME=value, such as KVSTORE_OPTS=-Xmx1g" ;; esac
 # Nothing would read a misspelt variable, and both sides would be equal. The server checks the names of its settings.
 case ${VARIANT:-} in
-  '' | RAFTKV_*__*=* | KVSTORE_OPTS=* | KVSTORE_GC=* | KVSTORE_LARGE_VALUES=*) ;;
+  '' | RAFTKV_*__*=* | KVSTORE_OPTS=* | KVSTORE_GC=* | KVSTORE_SMALL=* | KVSTORE_LARGE_VALUES=*) ;;
   JAVA_HOME=* | JAVA_TOOL_OPTIONS=* | JDK_JAVA_OPTIONS=* | MALLOC_ARENA_MAX=* | GLIBC_TUNABLES=* | LD_PRELOAD=*) ;;
   *) fail "VARIANT names the unknown variable ${VARIANT%%=*}; name a setting (RAFTKV_SECTION__KEY) or KVSTORE_OPTS, or add the variable to run.sh" ;;
 esac

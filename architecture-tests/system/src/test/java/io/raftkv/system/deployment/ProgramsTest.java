@@ -128,6 +128,18 @@ final class ProgramsTest {
     }
   }
 
+  @Test
+  void aSmallNodeGetsNoCacheAndOnlyTheQuickCompiler() throws Exception {
+    FakeJvm.install(folder);
+    List<String> lines = jvm.run(folder, Map.of("KVSTORE_SMALL", "yes"), "bin/kvstore").lines();
+    assertTrue(
+        lines.containsAll(
+            List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xms24m", "-Xmn8m")),
+        lines::toString);
+    assertFalse(lines.contains("cache raftkv.aot"), lines::toString);
+    assertEquals(2, jvm.run(folder, Map.of("KVSTORE_SMALL", "1"), "bin/kvstore").code());
+  }
+
   private void becomeJava(int release) throws IOException {
     Files.writeString(
         folder.resolve("a Java's $HOME/release"), "JAVA_VERSION=\"" + release + ".0.1\"\n");

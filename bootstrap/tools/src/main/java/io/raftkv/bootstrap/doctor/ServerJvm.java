@@ -30,7 +30,12 @@ record ServerJvm(long heapBytes, long regionBytes) {
   /** The variables from which the server's JVM gets flags. */
   static final List<String> FLAG_VARIABLES =
       List.of(
-          "KVSTORE_GC", "KVSTORE_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
+          "KVSTORE_GC",
+          "KVSTORE_SMALL",
+          "KVSTORE_OPTS",
+          "JAVA_TOOL_OPTIONS",
+          "JDK_JAVA_OPTIONS",
+          "_JAVA_OPTIONS");
 
   private static final Pattern COLLECTOR =
       Pattern.compile("-XX:\\+Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC");
