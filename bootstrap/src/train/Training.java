@@ -1,6 +1,9 @@
+import io.raftkv.client.ByteSequence;
+import io.raftkv.client.Consistency;
 import io.raftkv.client.HeldLock;
 import io.raftkv.client.RaftKvClient;
 import io.raftkv.client.RangeQuery;
+import io.raftkv.client.ReadOptions;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -193,7 +196,9 @@ final class Training {
         time.dividedBy(4),
         (caller, i) ->
             sendRound(node.http(), "training-" + name + "-" + caller + "-" + i % 500, i));
-    try (RaftKvClient client = RaftKvClient.connect(node.grpc())) {
+    // Without its way to the leader, the client's writes also train a follower.
+    try (RaftKvClient client =
+        RaftKvClient.builder().endpoints(node.grpc()).directRouting(false).build()) {
       repeat(
           "the load over gRPC on " + node.id(),
           GRPC_CALLERS,
@@ -229,6 +234,10 @@ final class Training {
       calls.add(client.async().delete(keys + round % 500));
     }
     calls.forEach(CompletableFuture::join);
+    client.put(keys + "lone", "value " + round);
+    var _ =
+        client.get(
+            ByteSequence.utf8(keys + "lone"), ReadOptions.DEFAULT.consistency(Consistency.STALE));
     client.lock(keys + "lock").tryAcquire(Duration.ZERO).ifPresent(HeldLock::close);
   }
 
