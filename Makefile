@@ -129,7 +129,7 @@ bench-etcd: dist    ## compare with etcd through etcd's API, for twenty minutes
 	SECTIONS="machine control-plane" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
 bench-etcd-quick: dist  ## the same in two minutes, only to see that the benchmark works
 	SECTIONS="machine control-plane" DOCS= bootstrap/benchmarks/run.sh quick $(REPORT)
-bench-zookeeper: dist  ## compare with ZooKeeper, each through its Java client, for six minutes
+bench-zookeeper: dist  ## compare with ZooKeeper, each through its Java client, for nine minutes
 	SECTIONS="machine zookeeper" DOCS= bootstrap/benchmarks/run.sh full $(REPORT)
 bench-curator: dist  ## compare the client's recipes with Curator's, for three minutes
 	SECTIONS="machine curator" DOCS= bootstrap/benchmarks/run.sh full $(REPORT)

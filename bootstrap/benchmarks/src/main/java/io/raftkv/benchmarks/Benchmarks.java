@@ -38,15 +38,7 @@ public final class Benchmarks {
       }
       return;
     }
-    if (arguments[0].equals("leader")) {
-      CuratorComparison.stand(
-          Boolean.parseBoolean(arguments[1]),
-          arguments[2],
-          arguments[3],
-          () -> System.out.println(arguments[3]));
-      var _ = IO.readln();
-      return;
-    }
+
     Effort effort = Effort.valueOf(arguments[1].toUpperCase(Locale.ROOT));
     System.out.println(
         switch (arguments[0]) {

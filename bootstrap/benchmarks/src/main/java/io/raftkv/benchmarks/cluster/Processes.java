@@ -75,9 +75,14 @@ public abstract class Processes implements AutoCloseable {
     return count;
   }
 
+  /** Sets further variables in the environment of the nodes that start from now on. */
+  public void environment(Map<String, String> variables) {
+    this.variables = variables;
+  }
+
   /** Starts all nodes with more variables in their environment, and does not wait for them. */
   void launchAll(Map<String, String> variables) throws IOException {
-    this.variables = variables;
+    environment(variables);
     launchAll();
   }
 

@@ -80,10 +80,24 @@ public final class ZooKeeperServers extends Processes {
 
   @Override
   boolean serves(int node) throws IOException {
+    return status(node).contains("\nMode: ");
+  }
+
+  /** Returns the number of the node that leads. */
+  public int leader() throws IOException {
+    for (int node = 0; node < count(); node++) {
+      if (status(node).contains("\nMode: leader")) {
+        return node;
+      }
+    }
+    throw new IOException("ZooKeeper has no leader");
+  }
+
+  private String status(int node) throws IOException {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), clientPorts[node])) {
       socket.setSoTimeout(ANSWER_MILLIS);
       socket.getOutputStream().write("srvr".getBytes(US_ASCII));
-      return new String(socket.getInputStream().readAllBytes(), US_ASCII).contains("\nMode: ");
+      return new String(socket.getInputStream().readAllBytes(), US_ASCII);
     }
   }
 

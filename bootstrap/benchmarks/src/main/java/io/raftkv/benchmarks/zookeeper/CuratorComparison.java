@@ -175,8 +175,7 @@ public final class CuratorComparison {
                 Path.of(System.getProperty("java.home"), "bin/java").toString(),
                 "-cp",
                 System.getProperty("java.class.path"),
-                "io.raftkv.benchmarks.Benchmarks",
-                "leader",
+                DoomedLeader.class.getName(),
                 Boolean.toString(side.isOurs()),
                 side.firstAddress(),
                 election)
@@ -207,11 +206,5 @@ public final class CuratorComparison {
       leader.close();
       return (electedAt.get(WAIT_SECONDS, TimeUnit.SECONDS) - began) / 1e6;
     }
-  }
-
-  /** Stands for election in a process that is then killed. */
-  public static void stand(boolean isOurs, String address, String election, Runnable elected)
-      throws Exception {
-    var _ = Recipes.connect(isOurs, address).stand(election, elected);
   }
 }

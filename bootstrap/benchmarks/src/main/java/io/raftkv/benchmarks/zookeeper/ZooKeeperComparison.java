@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
 /** Runs both clusters at the same time, and measures them in turns. */
@@ -47,15 +48,20 @@ public final class ZooKeeperComparison {
   }
 
   private String measure() throws IOException, InterruptedException {
-    var _ = ours.timeStart();
     var _ = theirs.timeStart();
+    ours.environment(Map.of("KVSTORE_SMALL", "yes"));
+    var _ = ours.timeStart();
+    Results<Start> small = inTurns(() -> restart(ours), () -> restart(theirs));
+    ours.environment(Map.of());
     Results<Start> empty = inTurns(() -> restart(ours), () -> restart(theirs));
     try (Clients a = new Clients(ours, this::connect);
         Clients b =
             new Clients(theirs, node -> new ZooKeeperNodeClient(theirs.clientAddress(node)))) {
       measureLoads(a, b);
+      measureAtLeader(a);
     }
     row("resident memory of a node: empty, MB", empty, Start::megabytes);
+    row("… small and empty", small, Start::megabytes);
     table.row("… after the loads", megabytes(ours), megabytes(theirs));
     Results<Start> full = inTurns(() -> restart(ours), () -> restart(theirs));
     row("all serve after `kill -9` of all: empty, s", empty, Start::seconds);
@@ -83,6 +89,18 @@ public final class ZooKeeperComparison {
       row("… CPU of the clients, µs", rounds, Round::clientMicros);
       if (load.underWay == 1) {
         row("… wake-ups of the servers", rounds, Round::wakeUps);
+      }
+    }
+  }
+
+  /** Measures the writes again, with all of ZooKeeper's clients at its leader. */
+  private void measureAtLeader(Clients a) throws IOException, InterruptedException {
+    String leader = theirs.clientAddress(theirs.leader());
+    Duration time = Duration.ofSeconds(effort.choose(5, 1));
+    try (Clients b = new Clients(theirs, _ -> new ZooKeeperNodeClient(leader))) {
+      for (Load load : List.of(Load.PUTS, Load.LONE_PUTS, Load.LOCKS)) {
+        Results<Round> rounds = inTurns(() -> a.run(load, time), () -> b.run(load, time));
+        row("ZooKeeper's clients at its leader: " + load.title, rounds, Round::perSecond);
       }
     }
   }
