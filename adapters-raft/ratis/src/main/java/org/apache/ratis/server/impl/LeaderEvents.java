@@ -47,12 +47,7 @@ final class LeaderEvents {
   }
 
   private void handle(StateUpdateEvent event) {
-    synchronized (leader.server) {
-      waiting.remove(event);
-      if (leader.isRunning()) {
-        event.execute();
-      }
-    }
+    leader.server.getState().getStateMachineUpdater().hooks.runAndApply(() -> { waiting.remove(event); if (leader.isRunning()) { event.execute(); } });
   }
 
   private void awaitSilence() {
