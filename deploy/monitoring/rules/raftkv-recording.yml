@@ -4,13 +4,13 @@ groups:
   - name: raftkv-requests
     rules:
       # HTTP and gRPC requests, without the probes of orchestrators and of Prometheus itself.
-      # A PutEach that ends with OK is left out, because each of its puts counts as a Put.
+      # A PutEach or Multiplex that ends with OK is left out, because each call that it carries counts by itself.
       - record: instance:raftkv_requests:rate5m
         expr: >
           sum without (method, endpoint, status, code) (
             rate(kvstore_http_requests_total{endpoint!~"/|/health|/ready|/metrics"}[5m])
             or rate(kvstore_grpc_requests_total{method!~"/grpc\\..*"}[5m])
-            unless kvstore_grpc_requests_total{method="/raftkv.v1.KV/PutEach", code="OK"}
+            unless kvstore_grpc_requests_total{method=~"/raftkv.v1.KV/(PutEach|Multiplex)", code="OK"}
           )
       # The requests at which the server failed. Mistakes of clients do not count.
       - record: instance:raftkv_request_errors:rate5m

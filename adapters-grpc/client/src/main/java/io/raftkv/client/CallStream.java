@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Attempts hear of their ends outside the lock. Thread-safe.
  */
 final class CallStream extends ClientCall.Listener<MultiplexResponse> {
-  private static final long LIFE_NANOS = TimeUnit.SECONDS.toNanos(5);
+  static final long LIFE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /** The most bytes of calls under way: half of the server's window, so that none waits for it. */
   private static final int OPEN_BYTES_MAX = 8 << 10;

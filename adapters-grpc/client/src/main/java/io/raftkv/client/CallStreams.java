@@ -53,6 +53,7 @@ final class CallStreams {
 
   private final List<CallStream> streams = new CopyOnWriteArrayList<>();
   private final AtomicInteger uploads = new AtomicInteger();
+  private volatile long getsResumeAt = System.nanoTime();
   private final ReentrantLock lock = new ReentrantLock(); // guards the fields below
   private long countedSince = System.nanoTime();
   private int callsAlone;
@@ -89,9 +90,15 @@ final class CallStreams {
     uploads.addAndGet(change);
   }
 
+  /** Lets gets go alone for a while, since each get of a large value would be made twice. */
+  void pauseGets() {
+    getsResumeAt = System.nanoTime() + CallStream.LIFE_NANOS;
+  }
+
   /** Sends the attempt in a stream, and returns what cancels it; null if it must go alone. */
   @Nullable Runnable carry(CarriedAttempt<?, ?> call, ClientThreads threads) {
     if (uploads.get() > 0
+        || (call.request() instanceof GetRequest && System.nanoTime() - getsResumeAt < 0)
         || call.attempt().endpoint().channel().getState(false) != ConnectivityState.READY) {
       return null;
     }

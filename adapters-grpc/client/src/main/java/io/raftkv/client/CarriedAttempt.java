@@ -8,6 +8,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.Status;
+import io.raftkv.protocol.v1.GetRequest;
 import io.raftkv.protocol.v1.MultiplexRequest;
 import io.raftkv.protocol.v1.MultiplexResponse;
 import io.raftkv.protocol.v1.PutEachResponse;
@@ -51,6 +52,9 @@ record CarriedAttempt<Q extends MessageLite, R>(
       }
       succeed(result.getResponse());
     } else if (result.hasNotCarried()) {
+      if (request instanceof GetRequest) {
+        attempt.endpoint().streams().pauseGets();
+      }
       goAlone();
     } else { // an unknown outcome reads as OK, and fails for lack of a response
       PutEachResponse.Failure failure = result.getFailure();

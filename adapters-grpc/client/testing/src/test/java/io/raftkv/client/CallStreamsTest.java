@@ -215,9 +215,10 @@ final class CallStreamsTest {
     String value = "v".repeat(200_000);
     client.put("k", value);
     assertEquals(value, busy(client).get("k").orElseThrow().utf8());
+    assertEquals(value, client.get("k").orElseThrow().utf8());
     Polling.await(
-        () -> server.calls.stream().filter(call -> call.endsWith("/Get")).count() == 2,
-        "it has asked twice");
+        () -> server.calls.stream().filter(call -> call.endsWith("/Get")).count() == 3,
+        "only the first was made twice");
   }
 
   @Test

@@ -251,7 +251,8 @@ final class MultiplexStream implements StreamObserver<MultiplexRequest> {
     }
   }
 
-  private void refuse(String why) {
+  /** Ends the stream with an error, and cancels its calls. */
+  void refuse(String why) {
     synchronized (this) {
       if (!hasEnded) {
         hasEnded = true;

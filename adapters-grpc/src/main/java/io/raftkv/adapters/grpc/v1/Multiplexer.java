@@ -1,5 +1,6 @@
 package io.raftkv.adapters.grpc.v1;
 
+import io.grpc.Grpc;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
@@ -13,6 +14,7 @@ import io.raftkv.protocol.v1.MultiplexRequest;
 import io.raftkv.protocol.v1.MultiplexResponse;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -37,6 +39,13 @@ public final class Multiplexer {
           .map(MethodDescriptor::getFullMethodName)
           .collect(Collectors.toUnmodifiableSet());
 
+  /**
+   * The most streams of a connection. Their calls then take no more memory than those that it may
+   * make alone.
+   */
+  static final int STREAMS_PER_CONNECTION_MAX = 64;
+
+  private final Map<Object, Integer> streamsOfConnections = new ConcurrentHashMap<>();
   private final Set<MultiplexStream> streams = ConcurrentHashMap.newKeySet();
   private volatile Map<String, ServerMethodDefinition<?, ?>> methods = Map.of();
   private volatile boolean isDraining;
@@ -55,14 +64,31 @@ public final class Multiplexer {
   }
 
   StreamObserver<MultiplexRequest> open(StreamObserver<MultiplexResponse> client) {
+    Carrier carrier = Carrier.current();
+    Object connection =
+        Objects.requireNonNullElse(
+            carrier.call().getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), "");
     MultiplexStream stream =
         new MultiplexStream(
-            Carrier.current(),
+            carrier,
             (ServerCallStreamObserver<MultiplexResponse>) client,
             methods,
-            streams::remove);
+            ended -> {
+              if (streams.remove(ended)) {
+                var _ =
+                    streamsOfConnections.computeIfPresent(
+                        connection, (_, open) -> open == 1 ? null : open - 1);
+              }
+            });
     streams.add(stream);
+    int open = streamsOfConnections.merge(connection, 1, Integer::sum);
     stream.start();
+    if (open > STREAMS_PER_CONNECTION_MAX) {
+      stream.refuse(
+          "a connection has at most "
+              + STREAMS_PER_CONNECTION_MAX
+              + " such streams; make the calls alone");
+    }
     if (isDraining) {
       stream.drain();
     }

@@ -264,6 +264,19 @@ final class MultiplexTest {
   }
 
   @Test
+  void aConnectionHasFewStreamsAtOnce() throws Exception {
+    try (ServedCalls served = new ServedCalls()) {
+      Stream last = Stream.of(served);
+      for (int i = 1; i < Multiplexer.STREAMS_PER_CONNECTION_MAX; i++) {
+        assertEquals(Map.of(1L, "done"), Stream.of(served).send(get(1, "a")).outcomes(1));
+      }
+      assertEquals(Status.Code.INVALID_ARGUMENT, endOf(Stream.of(served)));
+      last.call().cancel("the test", null);
+      assertEquals(Map.of(1L, "done"), Stream.of(served).send(get(1, "a")).outcomes(1));
+    }
+  }
+
+  @Test
   void anIdThatIsInUseOrTooManyCallsEndTheStream() throws Exception {
     try (ServedCalls served = new ServedCalls()) {
       assertEquals(
