@@ -63,7 +63,9 @@ final class EveryOperationTest {
             .filter(call -> call.getTargetOwner().isEquivalentTo(KVGrpc.class))
             .map(call -> call.getName())
             .collect(toSet());
-    assertEquals(Set.of(), methodsExcept(name -> called.contains("get" + name + "Method")));
+    // Multiplex carries the client's puts.
+    assertEquals(
+        Set.of("PutEach"), methodsExcept(name -> called.contains("get" + name + "Method")));
   }
 
   @Test

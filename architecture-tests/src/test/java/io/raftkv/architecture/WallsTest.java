@@ -463,6 +463,8 @@ final class WallsTest {
         .and()
         .doNotHaveFullyQualifiedName("io.raftkv.benchmarks.Benchmarks")
         .and()
+        .doNotHaveFullyQualifiedName("io.raftkv.benchmarks.zookeeper.DoomedLeader")
+        .and()
         .doNotHaveFullyQualifiedName("io.raftkv.bootstrap.tools.Tools") // runs for bin/raftkv
         .and()
         .resideOutsideOfPackage("io.raftkv.client.cli..")

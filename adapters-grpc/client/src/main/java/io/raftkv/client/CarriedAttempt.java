@@ -47,7 +47,7 @@ record CarriedAttempt<Q extends MessageLite, R>(
   void end(MultiplexResponse.Result result, Attributes connection) {
     if (result.hasResponse()) {
       if (LeaderRoute.isRouted(request)) {
-        String leader = result.getHeadersOrDefault(LeaderHint.HEADER.name(), null);
+        String leader = result.getHeadersMap().get(LeaderHint.HEADER.name());
         attempt.endpoint().recordLeader(LeaderHint.of(leader, connection));
       }
       succeed(result.getResponse());

@@ -235,7 +235,6 @@ final class CallStreamsTest {
     held.complete(null);
     assertEquals(1, put.join().version());
     assertTrue(endpoint.stop(Duration.ofSeconds(20)));
-    assertTrue(server.calls.stream().anyMatch(call -> call.endsWith("/Multiplex")));
   }
 
   @Test

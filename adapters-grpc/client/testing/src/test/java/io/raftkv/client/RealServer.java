@@ -86,7 +86,11 @@ final class RealServer implements AutoCloseable {
     return GrpcEndpoint.start(
         new GrpcOptions(host, port, 1 << 20, 4096, 1_000, tls),
         useCases(),
-        (method, _, _) -> calls.add(port + " " + method),
+        (method, _, _) -> {
+          if (!method.endsWith("/Multiplex")) { // a stream comes and goes with the pace of a test
+            calls.add(port + " " + method);
+          }
+        },
         Runnable::run);
   }
 

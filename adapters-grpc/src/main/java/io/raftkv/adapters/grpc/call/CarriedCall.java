@@ -34,7 +34,7 @@ public final class CarriedCall<Q, R> extends ServerCall<Q, R> {
   private boolean hasEnded;
 
   /**
-   * What the handler has sent.
+   * The handler's response or error.
    *
    * @param headers null if it has sent none
    * @param response null if the call has failed

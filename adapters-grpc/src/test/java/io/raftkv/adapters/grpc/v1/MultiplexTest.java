@@ -266,12 +266,14 @@ final class MultiplexTest {
   @Test
   void aConnectionHasFewStreamsAtOnce() throws Exception {
     try (ServedCalls served = new ServedCalls()) {
-      Stream last = Stream.of(served);
+      Stream last = Stream.of(served).send(get(1, "a"));
+      assertEquals(Map.of(1L, "done"), last.outcomes(1));
       for (int i = 1; i < Multiplexer.STREAMS_PER_CONNECTION_MAX; i++) {
         assertEquals(Map.of(1L, "done"), Stream.of(served).send(get(1, "a")).outcomes(1));
       }
       assertEquals(Status.Code.INVALID_ARGUMENT, endOf(Stream.of(served)));
       last.call().cancel("the test", null);
+      await(() -> served.observed.contains("/raftkv.v1.KV/Multiplex CANCELLED"));
       assertEquals(Map.of(1L, "done"), Stream.of(served).send(get(1, "a")).outcomes(1));
     }
   }

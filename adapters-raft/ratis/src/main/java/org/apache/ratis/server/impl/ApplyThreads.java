@@ -1,10 +1,9 @@
 package org.apache.ratis.server.impl;
 
-import java.util.concurrent.atomic.AtomicInteger;
-
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.server.impl.StateMachineUpdater.State;
 import org.apache.ratis.util.AwaitForSignal;
 
@@ -13,7 +12,8 @@ import org.apache.ratis.util.AwaitForSignal;
  * StateMachineUpdater}, which polls ten times a second. That loop also spins for ever if it fails
  * while another thread closes the replica.
  *
- * <p>On a leader, the thread that has committed the entries also applies them, which saves a change of threads. That thread serves no connection and no timer. One thread applies at a time.
+ * <p>On a leader, the thread that has committed the entries also applies them, which saves a change
+ * of threads. That thread serves no connection and no timer. One thread applies at a time.
  * Thread-safe.
  */
 final class ApplyThreads {
@@ -46,7 +46,9 @@ final class ApplyThreads {
 
   static void signal(AwaitForSignal unused, StateMachineUpdater updater) {
     ApplyThreads hooks = updater.hooks;
-    if (!hooks.isStarted || hooks.signals.getAndIncrement() > 0) { return; }
+    if (!hooks.isStarted || hooks.signals.getAndIncrement() > 0) {
+      return;
+    }
     if (Thread.currentThread().equals(hooks.committer)) {
       hooks.isLeftToCommitter = true;
     } else {
@@ -73,8 +75,6 @@ final class ApplyThreads {
     }
   }
 
-  
-
   private boolean endCommit() {
     boolean wasLeft = isLeftToCommitter;
     committer = null;
@@ -88,7 +88,8 @@ final class ApplyThreads {
     if (Thread.currentThread().equals(hooks.committer) && hooks.endCommit()) {
       GroupThreads.execute(hooks.thread, hooks.task);
     }
-    if (hooks.isStarted) { hooks.thread.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+    if (hooks.isStarted) {
+      hooks.thread.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
     }
   }
 
@@ -132,7 +133,9 @@ final class ApplyThreads {
   private void stop() {
     alarm.stop();
     try {
-      if (updater.state != State.STOP) { updater.stop(); }
+      if (updater.state != State.STOP) {
+        updater.stop();
+      }
     } finally {
       thread.shutdown(); // last, since that ends a join
     }

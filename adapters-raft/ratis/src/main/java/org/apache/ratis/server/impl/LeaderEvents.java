@@ -47,7 +47,18 @@ final class LeaderEvents {
   }
 
   private void handle(StateUpdateEvent event) {
-    leader.server.getState().getStateMachineUpdater().hooks.runAndApply(() -> { waiting.remove(event); if (leader.isRunning()) { event.execute(); } });
+    leader
+        .server
+        .getState()
+        .getStateMachineUpdater()
+        .hooks
+        .runAndApply(
+            () -> {
+              waiting.remove(event);
+              if (leader.isRunning()) {
+                event.execute();
+              }
+            });
   }
 
   private void awaitSilence() {
