@@ -7,10 +7,15 @@ import io.raftkv.domain.history.IndexEntry;
 import io.raftkv.domain.history.Mark;
 import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.key.Value;
+import io.raftkv.domain.mvcc.KeyChange;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Blocks in memory, whose reads are counted and can fail. */
 public final class CountedBlocks implements BlockStore, BlockStore.Source, HistoryCodec {
@@ -35,6 +40,18 @@ public final class CountedBlocks implements BlockStore, BlockStore.Source, Histo
       throw new UnreadableValueException("damaged", new IOException());
     }
     return Objects.requireNonNull(records.get(block));
+  }
+
+  @Override
+  public LongFunction<@Nullable KeyChange> changes(Value block, Mark from, Mark to) {
+    Map<Long, KeyChange> changes = new HashMap<>();
+    for (HistoryRecord record : records(block, from, to)) {
+      long position = record.from().position();
+      for (KeyChange change : record.changes().changes()) {
+        changes.put(position++, change);
+      }
+    }
+    return changes::get;
   }
 
   @Override

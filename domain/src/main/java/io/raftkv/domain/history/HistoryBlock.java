@@ -2,8 +2,11 @@ package io.raftkv.domain.history;
 
 import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.key.Value;
+import io.raftkv.domain.mvcc.KeyChange;
 import io.raftkv.domain.mvcc.MemoryEstimate;
 import java.util.List;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,8 +62,17 @@ record HistoryBlock(
 
   /** Reads the records, as {@link HistoryCodec#records} returns them. */
   List<HistoryRecord> read(HistoryCodec codec) {
+    return decoded(() -> codec.records(value, from, to));
+  }
+
+  /** Opens the block for reads of single changes, as {@link HistoryCodec#changes} does. */
+  LongFunction<@Nullable KeyChange> open(HistoryCodec codec) {
+    return decoded(() -> codec.changes(value, from, to));
+  }
+
+  private <T> T decoded(Supplier<T> decoding) {
     try {
-      return codec.records(value, from, to);
+      return decoding.get();
     } catch (UnreadableValueException e) {
       long first = Math.min(to.revision(), from.revision() + (from.left() == 0 ? 1 : 0));
       throw new DamagedHistoryException(first, to.revision(), e);

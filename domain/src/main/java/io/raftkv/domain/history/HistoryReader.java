@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,8 @@ public final class HistoryReader {
   private final KeySpace keys;
   private @Nullable Mark decodedEnd;
   private List<HistoryRecord> decoded = List.of();
+  private @Nullable Mark openedEnd;
+  private LongFunction<@Nullable KeyChange> opened = _ -> null;
 
   public HistoryReader(ChangeHistory history, KeySpace keys) {
     this.history = history;
@@ -114,6 +117,14 @@ public final class HistoryReader {
     return decoded;
   }
 
+  private LongFunction<@Nullable KeyChange> open(HistoryBlock block) {
+    if (!block.to().equals(openedEnd)) {
+      opened = block.open(history.store().codec());
+      openedEnd = block.to();
+    }
+    return opened;
+  }
+
   /** Returns the change at a position, as a piece of its record; null if it was dropped. */
   @Nullable HistoryRecord at(long position) {
     ChangeHistory.Found found = history.find(mark -> mark.position() > position, 1);
@@ -133,6 +144,24 @@ public final class HistoryReader {
               "the index names a change that the block lacks", new NoSuchElementException()));
     }
     return block == null ? piece : withValues(piece, block);
+  }
+
+  /**
+   * Returns the version that the change at a position has replaced; null if it was dropped.
+   *
+   * <p>Neighbouring keys may have been written at any times. Each page of a scan may then need a
+   * few changes of every block, so only those are decoded.
+   */
+  @Nullable VersionedValue replacedAt(long position) {
+    HistoryBlock block = history.find(mark -> mark.position() > position, 0).block();
+    if (block != null && !block.to().equals(decodedEnd)) {
+      KeyChange change = open(block).apply(position);
+      if (change != null) {
+        return withValues(change, position, block, history, keys).before();
+      }
+    }
+    HistoryRecord piece = at(position);
+    return piece == null ? null : piece.changeAt(position).before();
   }
 
   /** Links the values that the block does not hold. */

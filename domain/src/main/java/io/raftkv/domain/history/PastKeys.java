@@ -115,8 +115,7 @@ public final class PastKeys implements KeyReader {
   /** If the block of the change is damaged, the key's previous change has the same version. */
   private @Nullable VersionedValue replacedBy(IndexEntry change, long revision) {
     try {
-      HistoryRecord piece = change.existed() ? reader.at(change.position()) : null;
-      return piece == null ? null : piece.changeAt(change.position()).before();
+      return change.existed() ? reader.replacedAt(change.position()) : null;
     } catch (DamagedHistoryException e) {
       List<KeyRange> key = List.of(KeyRange.of(change.key()));
       List<KeyChange> previous = new ArrayList<>();
@@ -162,8 +161,7 @@ public final class PastKeys implements KeyReader {
             .toList()) {
       try {
         long position = found.next.position();
-        HistoryRecord piece = room > 0 ? reader.at(position) : null;
-        VersionedValue version = piece == null ? null : piece.changeAt(position).before();
+        VersionedValue version = room > 0 ? reader.replacedAt(position) : null;
         if (version != null) {
           ahead.put(position, version);
           room -= version.value().size();

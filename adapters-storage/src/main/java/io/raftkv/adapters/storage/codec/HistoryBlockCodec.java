@@ -12,6 +12,7 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.StoredValue;
 import io.raftkv.domain.key.UnreadableValueException;
 import io.raftkv.domain.key.Value;
+import io.raftkv.domain.mvcc.KeyChange;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -19,6 +20,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +46,9 @@ public final class HistoryBlockCodec implements HistoryCodec {
   /** The key of a block's plain bytes in the cache. */
   private record Plain(StoredValue.Location of) {}
 
+  /** The key of the table that says where the changes begin in a block's plain bytes. */
+  private record Places(StoredValue.Location of) {}
+
   /** Creates a codec that keeps decompressed bytes in the cache of the values, if there is one. */
   public HistoryBlockCodec(@Nullable Map<Object, byte[]> cache) {
     this.cache = cache;
@@ -56,6 +62,31 @@ public final class HistoryBlockCodec implements HistoryCodec {
   @Override
   public List<HistoryRecord> records(Value block, Mark from, Mark to) {
     return decode(block, in -> HistoryRecords.decode(in, from, to));
+  }
+
+  /**
+   * A change can only be found by decoding those before it. So the first call decodes the whole
+   * block, and caches where its changes begin. Later calls only decompress it. They leave its bytes
+   * out of the cache, where they would displace the small tables of twenty other blocks.
+   */
+  @Override
+  public LongFunction<@Nullable KeyChange> changes(Value block, Mark from, Mark to) {
+    ByteBuffer in = ByteBuffer.wrap(checked(() -> unsealed(block)));
+    StoredValue.Location location = locationOf(block);
+    Places key = location == null ? null : new Places(location);
+    byte[] places = cache == null || key == null ? null : cache.get(key);
+    if (places == null) {
+      places = checked(() -> HistoryRecords.places(in, from, to));
+      if (cache != null && key != null) {
+        cache.put(key, places);
+      }
+    }
+    ByteBuffer table = ByteBuffer.wrap(places);
+    return position -> HistoryRecords.changeAt(position - from.position(), in, table);
+  }
+
+  private static StoredValue.@Nullable Location locationOf(Value stored) {
+    return stored instanceof StoredValue onDisk ? onDisk.location() : null;
   }
 
   @Override
@@ -113,8 +144,12 @@ public final class HistoryBlockCodec implements HistoryCodec {
   }
 
   private <T> T decode(Value stored, Function<ByteBuffer, T> reader) {
+    return checked(() -> reader.apply(ByteBuffer.wrap(plain(stored))));
+  }
+
+  private static <T> T checked(Supplier<T> decoding) {
     try {
-      return reader.apply(ByteBuffer.wrap(plain(stored)));
+      return decoding.get();
     } catch (BufferUnderflowException e) {
       throw new UnreadableValueException("the block ends too early", e);
     } catch (IllegalArgumentException e) {
@@ -123,7 +158,7 @@ public final class HistoryBlockCodec implements HistoryCodec {
   }
 
   private byte[] plain(Value stored) {
-    StoredValue.Location location = stored instanceof StoredValue onDisk ? onDisk.location() : null;
+    StoredValue.Location location = locationOf(stored);
     if (cache == null || location == null) {
       return unsealed(stored);
     }

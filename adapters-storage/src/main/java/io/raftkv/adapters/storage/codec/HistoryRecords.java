@@ -38,6 +38,9 @@ final class HistoryRecords {
   /** More than the size of all numbers of a record, or of a version. */
   private static final int NUMBERS_BYTES = 80;
 
+  /** The size of an entry in the table of places: a change's first byte, and its revision. */
+  private static final int PLACE_BYTES = Integer.BYTES + Long.BYTES;
+
   private final PackedRecords authors = new PackedRecords();
   private Changes last = new Changes(0, 0, 0, 0, List.of());
 
@@ -74,17 +77,42 @@ final class HistoryRecords {
    * @throws java.nio.BufferUnderflowException if the buffer ends too early
    */
   static List<HistoryRecord> decode(ByteBuffer in, Mark from, Mark to) {
+    return decode(in, from, to, ByteBuffer.allocate(0));
+  }
+
+  /** Reads the records as {@link #decode} does, but returns the table for {@link #changeAt}. */
+  static byte[] places(ByteBuffer in, Mark from, Mark to) {
+    int positions = Math.clamp(to.position() - from.position(), 0, HistoryRecord.PIECE_CHANGES);
+    ByteBuffer places = ByteBuffer.allocate(positions * PLACE_BYTES);
+    var _ = decode(in, from, to, places);
+    return places.array();
+  }
+
+  private static List<HistoryRecord> decode(ByteBuffer in, Mark from, Mark to, ByteBuffer places) {
     HistoryRecords codec = new HistoryRecords();
     List<HistoryRecord> records = new ArrayList<>();
     Mark at = from;
     while (at.position() < to.position()) {
-      records.add(codec.read(at, in));
+      long start = (at.position() - from.position()) * PLACE_BYTES;
+      records.add(codec.read(at, in, places.position(Math.clamp(start, 0, places.limit()))));
       at = records.getLast().to();
     }
     if (in.hasRemaining() || !at.equals(to)) {
       throw new IllegalArgumentException("the block has other records than its snapshot lists");
     }
     return records;
+  }
+
+  /**
+   * Reads one change of a block, by its table of {@link #places}. Returns null if the table has no
+   * change at that offset from the block's first position.
+   */
+  static @Nullable KeyChange changeAt(long offset, ByteBuffer in, ByteBuffer places) {
+    if (offset < 0 || offset >= places.limit() / PLACE_BYTES) {
+      return null;
+    }
+    int start = places.position((int) offset * PLACE_BYTES).getInt();
+    return start == 0 ? null : readChange(places.getLong(), in.position(start));
   }
 
   private void write(HistoryRecord record, ByteBuffer out) {
@@ -108,7 +136,7 @@ final class HistoryRecords {
     last = changes;
   }
 
-  private HistoryRecord read(Mark from, ByteBuffer in) {
+  private HistoryRecord read(Mark from, ByteBuffer in, ByteBuffer places) {
     HistoryRecord.Kind kind = ChangeLogCodec.constant(RECORDS, in);
     long revision = last.revision() + number(in);
     long index = last.index() + number(in);
@@ -118,9 +146,16 @@ final class HistoryRecords {
     UUID author = authors.readAuthor(in);
     int left = numberUpTo(Integer.MAX_VALUE, in);
     List<ChangeEvent> events = list(in, ChangeLogCodec::event);
-    last =
-        new Changes(
-            revision, index, term, millis, list(in, _ -> readChange(revision, in)), author, label);
+    List<KeyChange> changes =
+        list(
+            in,
+            _ -> {
+              if (places.hasRemaining()) {
+                places.putInt(in.position()).putLong(revision);
+              }
+              return readChange(revision, in);
+            });
+    last = new Changes(revision, index, term, millis, changes, author, label);
     return HistoryRecord.after(from, kind, last, events, left);
   }
 

@@ -36,7 +36,9 @@ import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.StateMachine;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
@@ -138,6 +140,31 @@ final class BlockHistoryTest {
     assertEquals(
         content(newest == null ? null : newest.at(revision)),
         content(state.past().get(key, revision)));
+  }
+
+  @Test
+  void pagesOfScatteredKeysDecodeNoCachedBlockAgain() {
+
+    Map<Object, byte[]> cache = new HashMap<>();
+    replica.cache = cache;
+    write(1_000);
+    long revision = state.view().revision();
+    write(3_000);
+    cache.clear();
+    assertReads(revision, KeyRange.ALL);
+    long tables =
+        cache.keySet().stream().filter(key -> key.toString().startsWith("Places")).count();
+    assertTrue(tables > 3, tables + " blocks have a table");
+    Map<Object, byte[]> before = Map.copyOf(cache);
+    for (int first = 0; first < KEYS; first += 3) {
+      KeyRange page = new KeyRange(key(first), true, key(first + 3), false);
+      assertEquals(
+          scan(model.counter(), page, revision, false), scan(state.past(), page, revision, false));
+    }
+    assertEquals(before, cache, "the same arrays");
+    for (long any = 1; any < state.view().revision(); any += 97) {
+      assertReads(any, anyRange());
+    }
   }
 
   private static List<Object> describe(Changes changes, KeyChange change) {

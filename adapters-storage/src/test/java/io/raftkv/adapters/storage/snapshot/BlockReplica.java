@@ -18,12 +18,16 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A state whose history has real blocks, on a disk in memory that tests can damage. */
 final class BlockReplica implements BlockStore, BlockStore.Source {
   final StateMachine state;
+
+  /** The cache of decoded blocks. None by default, since it would hide their damage. */
+  @Nullable Map<Object, byte[]> cache;
 
   /** Bytes on the disk. */
   static final class Place implements StoredValue.Location {
@@ -114,7 +118,7 @@ final class BlockReplica implements BlockStore, BlockStore.Source {
 
   @Override
   public HistoryCodec codec() {
-    return new HistoryBlockCodec(null);
+    return new HistoryBlockCodec(cache);
   }
 
   @Override
