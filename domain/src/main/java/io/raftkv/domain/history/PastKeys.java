@@ -188,7 +188,7 @@ public final class PastKeys implements KeyReader {
       Predicate<Candidate> visitor) {
     long position = reader.positionAfter(revision);
     KeyRange rest = range;
-    long first = Math.max(FIRST_WEIGHT, (long) KEY_WEIGHT * expectedKeys);
+    long first = Math.max(FIRST_WEIGHT, KEY_WEIGHT * (expectedKeys + 1L));
     for (long weight = first; !rest.isEmpty(); weight = Math.min(2 * weight, WEIGHT_MAX)) {
       Window window = collect(rest, position, reverse, weight);
       prepare.accept(window);
@@ -245,6 +245,11 @@ public final class PastKeys implements KeyReader {
       room = weight;
     }
 
+        /** Short keys count as usual ones, so that the first window has no more than are expected. */
+    private static long weightOf(IndexEntry entry) {
+      return Math.max(KEY_WEIGHT, entry.weight());
+    }
+
     /** Keeps the earliest change of each key. Returns false if the key lies beyond the window. */
     boolean offer(IndexEntry entry, @Nullable VersionedValue current) {
       if (end != null && order.compare(entry.key(), end) >= 0) {
@@ -253,11 +258,11 @@ public final class PastKeys implements KeyReader {
       Candidate known = found.get(entry.key());
       if (known == null || entry.position() < known.next.position()) {
         found.put(entry.key(), new Candidate(entry, current));
-        room -= known == null ? entry.weight() : 0;
+        room -= known == null ? weightOf(entry) : 0;
       }
       while (room < 0 && found.size() > 1) {
         IndexEntry last = found.pollLastEntry().getValue().next;
-        room += last.weight();
+        room += weightOf(last);
         end = last.key();
       }
       return true;

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * of the present. Its work is bounded, so it can be empty although more differences follow.
  */
 public final class Diff implements Target {
-  /** The most keys of a page that is divided into steps. Larger pages decode fewer blocks twice. */
-  private static final int PLAN_KEYS_MAX = 4_000;
+  /** The most keys of a page that is divided into steps. Larger pages read fewer blocks twice. */
+  private static final int PLAN_KEYS_MAX = 8_000;
 
   private final KeyRange range;
   private final long revision;
