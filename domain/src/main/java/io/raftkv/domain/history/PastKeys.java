@@ -245,7 +245,7 @@ public final class PastKeys implements KeyReader {
       room = weight;
     }
 
-        /** Short keys count as usual ones, so that the first window has no more than are expected. */
+    /** Short keys count as usual ones, so that the first window has no more than are expected. */
     private static long weightOf(IndexEntry entry) {
       return Math.max(KEY_WEIGHT, entry.weight());
     }
