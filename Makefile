@@ -32,7 +32,7 @@ SEEDED = $(MVN) -q test -am -Draftkv.quiet=false -Dsurefire.failIfNoSpecifiedTes
 	bench-grpc bench-grpc-quick bench-etcd bench-etcd-quick bench-goals bench-goals-quick test-coverage \
 	test-operations certs raft-cluster raft-cluster-stop docker-up docker-down dist packages lint verify fix clean \
 	build-server build-cli install test-race release test-etcd-suites test-mutations test-damage \
-	bench-sick-nodes bench-zookeeper bench-curator bench-token test-swaps qualify
+	bench-sick-nodes bench-zookeeper bench-curator bench-interfaces bench-token test-swaps qualify
 
 build:              ## build bin/kvstore, bin/kvcli and bin/raftkv, if a source has changed
 	$(MVN) -q -Prun -Draftkv.flags=--version
@@ -133,6 +133,8 @@ bench-zookeeper: dist  ## compare with ZooKeeper, each through its Java client, 
 	SECTIONS="machine zookeeper" DOCS= bootstrap/benchmarks/run.sh full $(REPORT)
 bench-curator: dist  ## compare the client's recipes with Curator's, for three minutes
 	SECTIONS="machine curator" DOCS= bootstrap/benchmarks/run.sh full $(REPORT)
+bench-interfaces: dist  ## time each feature through each interface, small and large, for eight minutes
+	SECTIONS="machine interfaces" DOCS= bootstrap/benchmarks/run.sh full $(REPORT)
 bench-shards: dist  ## measure what busy and idle shards cost, for a few minutes
 	SECTIONS="machine shards" DOCS=$(DOCS) bootstrap/benchmarks/run.sh full $(REPORT)
 bench-shards-quick: dist  ## the same, but short, only to see that the benchmark works

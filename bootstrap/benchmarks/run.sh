@@ -9,9 +9,9 @@
 #                         "machine cluster" for HTTP on three nodes,
 #                         "machine kubernetes everyday control-plane claims jmh one-key check-perf shards
 #                         restart" beside etcd, "machine zookeeper curator" beside ZooKeeper,
-#                         "overload" for fairness
+#                         "overload" for fairness, "interfaces" for each feature through each interface
 #              ROUNDS               the rounds of kubernetes, overload and zookeeper
-#              CASES, SIDES         the cases of overload or control-plane; the stores of overload: raftkv, etcd
+#              CASES, SIDES         the cases of overload, control-plane or interfaces; the stores of overload
 #              VARIANT    NAME=value: everyday, control-plane and put-cpu compare RaftKV with this variable and without
 #              LOAD       the program in control-plane, if it is built already
 #              DOCS       a document in which the report replaces the text between two marks
@@ -49,7 +49,7 @@ esac
 programs=
 for name in $sections; do
   case $name in
-    machine | jmh | zookeeper | curator) ;;
+    machine | jmh | zookeeper | curator | interfaces) ;;
     overload) [ "${SIDES:-}" = raftkv ] || programs="$programs etcd" ;;
     everyday | control-plane | claims | put-cpu) [ -n "${VARIANT:-}" ] || programs="$programs etcd" ;;
     *) programs="etcd wrk" ;;
@@ -106,7 +106,7 @@ section() {
     overload)
       measure overload -XX:TieredStopAtLevel=1 -Draftkv.bench.cases="${CASES:-}" -Draftkv.bench.sides="${SIDES:-}"
       ;;
-    everyday | control-plane | claims | put-cpu)
+    everyday | control-plane | claims | put-cpu | interfaces)
       measure "$1" -Draftkv.bench.cases="${CASES:-}" -Draftkv.bench.variant="${VARIANT:-}"
       ;;
     *) measure "$1" ;;

@@ -12,6 +12,7 @@ import io.raftkv.benchmarks.controlplane.KubernetesComparison;
 import io.raftkv.benchmarks.controlplane.LargeRestart;
 import io.raftkv.benchmarks.controlplane.Overload;
 import io.raftkv.benchmarks.controlplane.PutCost;
+import io.raftkv.benchmarks.interfaces.InterfaceComparison;
 import io.raftkv.benchmarks.micro.Microbenchmarks;
 import io.raftkv.benchmarks.report.Effort;
 import io.raftkv.benchmarks.report.Machine;
@@ -57,6 +58,7 @@ public final class Benchmarks {
           case "overload" -> Overload.section(effort);
           case "zookeeper" -> ZooKeeperComparison.section(effort);
           case "curator" -> CuratorComparison.section(effort);
+          case "interfaces" -> InterfaceComparison.section(effort);
           case "restart" -> LargeRestart.section(effort);
 
           default -> throw new IllegalArgumentException("no section " + arguments[0]);
