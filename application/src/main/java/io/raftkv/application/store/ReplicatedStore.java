@@ -80,6 +80,7 @@ public final class ReplicatedStore implements KeyValueStore {
   private final HistoryThrottle throttle;
   private final LeaseRenewalBatcher leaseBatcher;
   private final RequestCounts counts;
+  private final PageTotals totals;
   private final ReplicatedStore base; // this store, or the one that this store is a view of
   private final @Nullable AuthContext authContext;
   private final @Nullable RequestTrace trace;
@@ -116,6 +117,7 @@ public final class ReplicatedStore implements KeyValueStore {
         new LeaseRenewalBatcher(
             leaseRenewer, groupCommit.deadline(), scheduler::nanoTime, scheduler::runAfter);
     this.counts = new RequestCounts();
+    this.totals = new PageTotals(stateMachine);
     this.base = this;
     this.authContext = null;
     this.trace = null;
@@ -140,6 +142,7 @@ public final class ReplicatedStore implements KeyValueStore {
     this.throttle = base.throttle;
     this.leaseBatcher = base.leaseBatcher;
     this.counts = base.counts;
+    this.totals = base.totals;
     this.base = base;
     this.authContext = authContext;
     this.trace = trace;
@@ -605,6 +608,10 @@ public final class ReplicatedStore implements KeyValueStore {
         });
   }
 
+  private CompletableFuture<PageReply> readPastPage(PageQuery query) {
+    return onFitThread(query, () -> pastReads(query.retained()).scan(query, query.revision()));
+  }
+
   private CompletableFuture<PageReply> readPage(PageQuery query) {
     KvRequest.Scan scan = new KvRequest.Scan(query);
     if (query.atMillis() != 0) {
@@ -612,10 +619,7 @@ public final class ReplicatedStore implements KeyValueStore {
     }
     if (query.revision() != 0) {
       return after(
-          whenReadable(query.consistency()),
-          scan,
-          () ->
-              onFitThread(query, () -> pastReads(query.retained()).scan(query, query.revision())));
+          whenReadable(query.consistency()), scan, () -> totals.read(query, this::readPastPage));
     }
     return after(
         whenIntentsResolved(query.consistency(), query.ranges()),

@@ -86,6 +86,12 @@ public record PageQuery(
         others, revision, reverse, limit, valueBytes, consistency, counts, atMillis, retained);
   }
 
+  /** Returns the same query without a count. */
+  public PageQuery withoutCount() {
+    return new PageQuery(
+        ranges, revision, reverse, limit, valueBytes, consistency, false, atMillis, retained);
+  }
+
   /** Returns the same query with another consistency. */
   public PageQuery withConsistency(ReadConsistency other) {
     return new PageQuery(
