@@ -66,13 +66,14 @@ public final class HistoryBlockCodec implements HistoryCodec {
 
   /**
    * A change can only be found by decoding those before it. So the first call decodes the whole
-   * block, and caches where its changes begin. Later calls only decompress it. They leave its bytes
-   * out of the cache, where they would displace the small tables of twenty other blocks.
+   * block, and caches where its changes begin. Later calls only need its plain bytes. They add none
+   * to the cache, where those would displace the small tables of many other blocks.
    */
   @Override
   public LongFunction<@Nullable KeyChange> changes(Value block, Mark from, Mark to) {
-    ByteBuffer in = ByteBuffer.wrap(checked(() -> unsealed(block)));
     StoredValue.Location location = locationOf(block);
+    byte[] cached = cache == null || location == null ? null : cache.get(new Plain(location));
+    ByteBuffer in = ByteBuffer.wrap(cached == null ? checked(() -> unsealed(block)) : cached);
     Places key = location == null ? null : new Places(location);
     byte[] places = cache == null || key == null ? null : cache.get(key);
     if (places == null) {
