@@ -99,6 +99,7 @@ public final class Main {
       case ConfigOutcome.Refused(String line) -> refuse(program, line);
       case ConfigOutcome.Run(Configuration configuration) -> {
         LargeValueRestart.runIfNeeded(configuration, arguments);
+        QuickCompiler.prefer();
         NegativeDnsTtl.forgetSoon();
         SecurityProviders.dropUnused();
         try {
