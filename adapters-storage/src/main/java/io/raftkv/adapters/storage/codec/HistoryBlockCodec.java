@@ -66,8 +66,9 @@ public final class HistoryBlockCodec implements HistoryCodec {
 
   /**
    * A change can only be found by decoding those before it. So the first call decodes the whole
-   * block, and caches where its changes begin. Later calls only need its plain bytes. They add none
-   * to the cache, where those would displace the small tables of many other blocks.
+   * block, and caches where its changes begin. Only a later call caches the plain bytes, too. So a
+   * long scan first gets the small tables of all blocks into the cache, and the bytes, which are
+   * used no more often, cannot displace them.
    */
   @Override
   public LongFunction<@Nullable KeyChange> changes(Value block, Mark from, Mark to) {
@@ -81,6 +82,8 @@ public final class HistoryBlockCodec implements HistoryCodec {
       if (cache != null && key != null) {
         cache.put(key, places);
       }
+    } else if (cached == null && cache != null && location != null) {
+      cache.put(new Plain(location), in.array());
     }
     ByteBuffer table = ByteBuffer.wrap(places);
     return position -> HistoryRecords.changeAt(position - from.position(), in, table);

@@ -3,6 +3,7 @@ package io.raftkv.adapters.storage.snapshot;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -161,7 +162,7 @@ final class BlockHistoryTest {
       assertEquals(
           scan(model.counter(), page, revision, false), scan(state.past(), page, revision, false));
     }
-    assertEquals(before, cache, "the same arrays");
+    before.forEach((key, bytes) -> assertSame(bytes, cache.get(key), "no table is made anew"));
     for (long any = 1; any < state.view().revision(); any += 97) {
       assertReads(any, anyRange());
     }
