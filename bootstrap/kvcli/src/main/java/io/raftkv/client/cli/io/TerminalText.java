@@ -44,6 +44,15 @@ public final class TerminalText {
    * reorders text.
    */
   public static String printable(String text) {
-    return text.replaceAll("[\\p{Cntrl}\u0080-\u009f\u2028-\u202e\u2066-\u2069]", "?");
+    char[] shown = text.toCharArray();
+    for (int i = 0; i < shown.length; i++) {
+      char c = shown[i];
+      if (Character.isISOControl(c)
+          || (c >= 0x2028 && c <= 0x202e)
+          || (c >= 0x2066 && c <= 0x2069)) {
+        shown[i] = '?';
+      }
+    }
+    return new String(shown);
   }
 }

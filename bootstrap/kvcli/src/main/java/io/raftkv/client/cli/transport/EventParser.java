@@ -43,24 +43,29 @@ final class EventParser {
    * @throws IllegalStateException if a line is too long
    */
   void feed(ByteBuffer bytes) {
-    while (bytes.hasRemaining()) {
-      byte next = bytes.get();
-      boolean restOfLineEnd = next == '\n' && afterCarriageReturn;
-      afterCarriageReturn = next == '\r';
-      if (restOfLineEnd) {
-        continue;
-      }
-      if (next == '\n' || next == '\r') {
+    byte[] part = new byte[bytes.remaining()];
+    bytes.get(part);
+    int start = 0;
+    for (int i = 0; i < part.length; i++) {
+      byte next = part[i];
+      if (next == '\r' || (next == '\n' && !afterCarriageReturn)) {
+        append(part, start, i);
         String text = line.toString(StandardCharsets.UTF_8);
         line.reset();
         interpret(first && text.startsWith("\ufeff") ? text.substring(1) : text);
         first = false;
-      } else if (line.size() < LINE_BYTES_MAX) {
-        line.write(next);
-      } else {
-        throw new IllegalStateException("a line of over " + LINE_BYTES_MAX + " bytes");
       }
+      afterCarriageReturn = next == '\r';
+      start = next == '\r' || next == '\n' ? i + 1 : start;
     }
+    append(part, start, part.length);
+  }
+
+  private void append(byte[] part, int from, int to) {
+    if (to - from > LINE_BYTES_MAX - line.size()) {
+      throw new IllegalStateException("a line of over " + LINE_BYTES_MAX + " bytes");
+    }
+    line.write(part, from, to - from);
   }
 
   private void interpret(String text) {
