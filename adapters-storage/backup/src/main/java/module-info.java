@@ -13,6 +13,8 @@ module io.raftkv.adapters.backup {
   requires software.amazon.awssdk.http.urlconnection;
   requires software.amazon.awssdk.identity.spi;
   requires software.amazon.awssdk.regions;
+  requires software.amazon.awssdk.retries;
+  requires software.amazon.awssdk.retries.api;
   requires software.amazon.awssdk.services.s3;
   requires static transitive org.jspecify;
 

@@ -9,11 +9,19 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.exception.AbortedException;
+import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.exception.SdkServiceException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.UploadPartRequest;
 
 /**
@@ -28,10 +36,15 @@ final class MultipartUpload extends OutputStream {
   /** The end of the name of each S3 Express bucket. Such buckets have neither MD5 nor locks. */
   static final String EXPRESS = "--x-s3";
 
+  /** The entry of an object's metadata that tells which upload has made it. */
+  private static final String MARK = "upload";
+
   private final S3Client s3;
   private final String bucket;
   private final String key;
   private final Duration stallTimeout;
+  private final Retries retries;
+  private final String mark = UUID.randomUUID().toString();
   private final List<CompletedPart> parts = new ArrayList<>();
   private final long partBytes;
   private final PartBuffer part = new PartBuffer();
@@ -39,7 +52,13 @@ final class MultipartUpload extends OutputStream {
   private boolean complete;
 
   MultipartUpload(
-      S3Client s3, String bucket, String key, long expectedBytes, Duration stallTimeout) {
+      S3Client s3,
+      String bucket,
+      String key,
+      long expectedBytes,
+      Duration stallTimeout,
+      Retries retries) {
+    this.retries = retries;
     this.partBytes = Math.max(PartBuffer.MEMORY_BYTES, expectedBytes / PLANNED_PARTS);
     this.s3 = s3;
     this.bucket = bucket;
@@ -89,7 +108,13 @@ final class MultipartUpload extends OutputStream {
 
   private void sendPart() throws IOException {
     if (id == null) {
-      id = s3.createMultipartUpload(begin -> begin.bucket(bucket).key(key)).uploadId();
+      id =
+          retries
+              .run(
+                  () ->
+                      s3.createMultipartUpload(
+                          begin -> begin.bucket(bucket).key(key).metadata(Map.of(MARK, mark))))
+              .uploadId();
     }
     int number = parts.size() + 1;
     UploadPartRequest request =
@@ -100,7 +125,7 @@ final class MultipartUpload extends OutputStream {
             .partNumber(number)
             .contentMD5(checksum())
             .build();
-    String tag = Retries.DEFAULT.run(() -> send(body -> s3.uploadPart(request, body))).eTag();
+    String tag = retries.run(() -> send(body -> s3.uploadPart(request, body))).eTag();
     parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
     part.clear();
   }
@@ -112,18 +137,55 @@ final class MultipartUpload extends OutputStream {
       var _ = send(body -> s3.putObject(put -> put.bucket(bucket).key(key).contentMD5(md5), body));
     } else {
       sendPart();
-      String upload = id;
-      var _ =
-          Retries.DEFAULT.run(
-              () ->
-                  s3.completeMultipartUpload(
-                      end ->
-                          end.bucket(bucket)
-                              .key(key)
-                              .uploadId(upload)
-                              .multipartUpload(all -> all.parts(parts))));
+      var _ = retries.run(this::joinParts);
     }
     complete = true;
+  }
+
+  /**
+   * Completes the upload, and returns the object's tag. A response may be lost, or end after its
+   * status 200, and a repeated request then finds no upload. So only the object can tell.
+   */
+  private String joinParts() {
+    SdkException failure;
+    try {
+      String tag =
+          s3.completeMultipartUpload(
+                  end ->
+                      end.bucket(bucket)
+                          .key(key)
+                          .uploadId(id)
+                          .multipartUpload(all -> all.parts(parts)))
+              .eTag();
+      if (tag != null) {
+        return tag;
+      }
+      failure = unanswered(null);
+    } catch (SdkServiceException e) {
+      failure = e;
+    } catch (AbortedException e) {
+      throw e;
+    } catch (SdkException e) {
+      failure = unanswered(e);
+    }
+    try {
+      HeadObjectResponse object = s3.headObject(head -> head.bucket(bucket).key(key));
+      if (mark.equals(object.metadata().get(MARK))) {
+        return String.valueOf(object.eTag());
+      }
+    } catch (NoSuchKeyException _) {
+      // The failure stands.
+    }
+    throw failure;
+  }
+
+  private SdkException unanswered(@Nullable SdkException cause) {
+    String message =
+        "the completion of "
+            + key
+            + " has got no valid response"
+            + (cause == null ? "" : ": " + cause.getMessage());
+    return SdkClientException.create(message, new IOException(message, cause));
   }
 
   @Override

@@ -9,6 +9,7 @@ import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
 import software.amazon.awssdk.regions.providers.AwsRegionProviderChain;
@@ -19,7 +20,8 @@ import software.amazon.awssdk.services.s3.S3ClientBuilder;
 /**
  * The settings for access to S3.
  *
- * @param endpoint the URL of storage that is not Amazon's
+ * @param endpoint the URL of storage that is not Amazon's; if empty, that of the environment or
+ *     {@code ~/.aws}
  * @param region the region; if empty, that of the environment or {@code ~/.aws}; with an endpoint,
  *     {@code us-east-1} if these name none
  * @param key the credentials; if empty, the SDK finds them like every AWS program, in the
@@ -41,8 +43,12 @@ public record S3Access(
     return new S3Access(endpoint, region, key, isOn);
   }
 
-  S3Client client() {
-    return builder().build();
+  S3Client client(Retries retries) {
+    return builder()
+        .overrideConfiguration(
+            all ->
+                all.retryStrategy(retries.strategy()).addExecutionInterceptor(new WebPageGuard()))
+        .build();
   }
 
   S3ClientBuilder builder() {
@@ -55,14 +61,27 @@ public record S3Access(
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);
     key.map(S3Access::provider).ifPresent(builder::credentialsProvider);
     region.map(Region::of).ifPresent(builder::region);
-    endpoint.ifPresent(
-        url -> {
-          builder.endpointOverride(url).forcePathStyle(!isVirtualHosted);
-          if (region.isEmpty()) {
-            builder.region(regionOfEnvironment());
-          }
-        });
+    endpoint
+        .or(S3Access::endpointOfEnvironment)
+        .ifPresent(
+            url -> {
+              builder.endpointOverride(url).forcePathStyle(!isVirtualHosted);
+              if (region.isEmpty()) {
+                builder.region(regionOfEnvironment());
+              }
+            });
     return builder;
+  }
+
+  /** Returns the endpoint that the SDK finds in the environment or in {@code ~/.aws}. */
+  private static Optional<URI> endpointOfEnvironment() {
+    try (S3Client probe =
+        S3Client.builder()
+            .region(Region.US_EAST_1)
+            .httpClientBuilder(UrlConnectionHttpClient.builder())
+            .build()) {
+      return probe.serviceClientConfiguration().endpointOverride();
+    }
   }
 
   /**

@@ -12,10 +12,12 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CommonPrefix;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
@@ -27,26 +29,31 @@ final class S3BackupStore implements BackupStore {
 
   private final BackupLocation.Bucket bucket;
   private final S3Access access;
+  private final Retries retries;
   private final String prefix;
   private final @Nullable S3BackupStore parent; // shares its client
   private @Nullable S3Client client; // guarded by this; created at first use
 
   S3BackupStore(BackupLocation.Bucket bucket, S3Access access) {
-    this(bucket, access, null);
+    this(bucket, access, Retries.DEFAULT, null);
   }
 
-  private S3BackupStore(
-      BackupLocation.Bucket bucket, S3Access access, @Nullable S3BackupStore parent) {
+  S3BackupStore(
+      BackupLocation.Bucket bucket,
+      S3Access access,
+      Retries retries,
+      @Nullable S3BackupStore parent) {
     this.parent = parent;
     this.bucket = bucket;
     this.access = access;
+    this.retries = retries;
     this.prefix = bucket.prefix().isEmpty() ? "" : bucket.prefix() + "/";
   }
 
   private synchronized S3Client client() {
     S3Client known = client;
     if (known == null) {
-      known = parent == null ? access.client() : parent.client();
+      known = parent == null ? access.client(retries) : parent.client();
       client = known;
     }
     return known;
@@ -62,11 +69,7 @@ final class S3BackupStore implements BackupStore {
     return call(
         () -> {
           List<Stored> found = new ArrayList<>();
-          for (S3Object object :
-              client()
-                  .listObjectsV2Paginator(
-                      list -> list.bucket(bucket.name()).prefix(prefix).delimiter("/"))
-                  .contents()) {
+          for (S3Object object : pages(null).flatMap(page -> page.contents().stream()).toList()) {
             found.add(new Stored(object.key().substring(prefix.length()), object.size()));
           }
           found.removeIf(file -> file.name().contains("/")); // some servers ignore the delimiter
@@ -74,9 +77,25 @@ final class S3BackupStore implements BackupStore {
         });
   }
 
+  /** Lists the prefix. Another kind of server must not pass for an empty bucket. */
+  private Stream<ListObjectsV2Response> pages(@Nullable String after) {
+    return client()
+        .listObjectsV2Paginator(
+            list -> list.bucket(bucket.name()).prefix(prefix).delimiter("/").startAfter(after))
+        .stream()
+        .map(
+            page -> {
+              if (page.isTruncated() == null && page.name() == null && !page.hasContents()) {
+                throw SdkClientException.create(WebPageGuard.NO_S3);
+              }
+              return page;
+            });
+  }
+
   @Override
   public BackupStore folder(String name) {
-    return new S3BackupStore(new BackupLocation.Bucket(bucket.name(), prefix + name), access, this);
+    return new S3BackupStore(
+        new BackupLocation.Bucket(bucket.name(), prefix + name), access, retries, this);
   }
 
   @Override
@@ -86,11 +105,7 @@ final class S3BackupStore implements BackupStore {
         after.isEmpty() || bucket.name().endsWith(MultipartUpload.EXPRESS) ? null : prefix + after;
     return call(
         () ->
-            client()
-                .listObjectsV2Paginator(
-                    list ->
-                        list.bucket(bucket.name()).prefix(prefix).delimiter("/").startAfter(start))
-                .stream()
+            pages(start)
                 .flatMap(
                     page ->
                         Stream.concat(
@@ -112,7 +127,8 @@ final class S3BackupStore implements BackupStore {
   public void write(String name, long expectedBytes, Content content) throws IOException {
     S3Client s3 = call(this::client);
     try (MultipartUpload upload =
-        new MultipartUpload(s3, bucket.name(), prefix + name, expectedBytes, STALL_TIMEOUT)) {
+        new MultipartUpload(
+            s3, bucket.name(), prefix + name, expectedBytes, STALL_TIMEOUT, retries)) {
       content.writeTo(upload);
       upload.complete();
     } catch (SdkException e) {
@@ -124,7 +140,7 @@ final class S3BackupStore implements BackupStore {
   public InputStream read(String name) throws IOException {
     GetObjectRequest request =
         GetObjectRequest.builder().bucket(bucket.name()).key(prefix + name).build();
-    return call(() -> new ResumingDownload(client(), request, Retries.DEFAULT, this::explained));
+    return call(() -> new ResumingDownload(client(), request, retries, this::explained));
   }
 
   @Override

@@ -15,6 +15,7 @@ import static org.mockito.Mockito.when;
 
 import io.raftkv.application.port.backup.BackupStore;
 import java.io.IOException;
+import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -34,6 +35,8 @@ import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadRequest;
 import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadResponse;
 import software.amazon.awssdk.services.s3.model.CreateMultipartUploadRequest;
 import software.amazon.awssdk.services.s3.model.CreateMultipartUploadResponse;
+import software.amazon.awssdk.services.s3.model.HeadObjectRequest;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.UploadPartRequest;
 import software.amazon.awssdk.services.s3.model.UploadPartResponse;
@@ -45,8 +48,7 @@ import software.amazon.awssdk.services.s3.model.UploadPartResponse;
 @ExtendWith(MockitoExtension.class)
 final class FailedUploadTest {
   private static final int PART_BYTES = 8 << 20;
-  private static final CreateMultipartUploadRequest BEGIN =
-      CreateMultipartUploadRequest.builder().bucket("backups").key("prod/a").build();
+  private static final Retries AT_ONCE = new Retries(Duration.ZERO);
   private static final AbortMultipartUploadRequest ABORT =
       AbortMultipartUploadRequest.builder().bucket("backups").key("prod/a").uploadId("u").build();
 
@@ -64,14 +66,15 @@ final class FailedUploadTest {
 
   @BeforeEach
   void open() {
-    store = BackupLocation.parse("s3://backups/prod").open(access);
-    when(access.client()).thenReturn(s3);
+    store = new S3BackupStore(new BackupLocation.Bucket("backups", "prod"), access, AT_ONCE, null);
+    when(access.client(AT_ONCE)).thenReturn(s3);
   }
 
   private void acceptParts() {
     doReturn(CreateMultipartUploadResponse.builder().uploadId("u").build())
         .when(s3)
-        .createMultipartUpload(BEGIN);
+        .createMultipartUpload(any(CreateMultipartUploadRequest.class));
+    doThrow(NoSuchKeyException.builder().build()).when(s3).headObject(any(HeadObjectRequest.class));
     doReturn(UploadPartResponse.builder().eTag("tag").build())
         .when(s3)
         .uploadPart(any(UploadPartRequest.class), any(RequestBody.class));
@@ -101,7 +104,7 @@ final class FailedUploadTest {
     acceptAbort();
     assertEquals("s3://backups/prod: the connection broke", failure());
     InOrder order = inOrder(s3);
-    order.verify(s3).createMultipartUpload(BEGIN);
+    order.verify(s3).createMultipartUpload(any(CreateMultipartUploadRequest.class));
     order.verify(s3).uploadPart(part(1), any(RequestBody.class));
     order.verify(s3).uploadPart(part(2), any(RequestBody.class));
     order.verify(s3).abortMultipartUpload(ABORT);
@@ -113,10 +116,12 @@ final class FailedUploadTest {
     acceptParts();
     doThrow(lost).when(s3).completeMultipartUpload(any(CompleteMultipartUploadRequest.class));
     acceptAbort();
-    assertEquals("s3://backups/prod: the connection broke", failure());
+    assertEquals(
+        "s3://backups/prod: the completion of prod/a has got no valid response: the connection broke",
+        failure());
     InOrder order = inOrder(s3);
     order.verify(s3).uploadPart(part(3), any(RequestBody.class));
-    order.verify(s3).completeMultipartUpload(any(CompleteMultipartUploadRequest.class));
+    order.verify(s3, times(9)).completeMultipartUpload(any(CompleteMultipartUploadRequest.class));
     order.verify(s3).abortMultipartUpload(ABORT);
     order.verifyNoMoreInteractions();
   }
@@ -130,7 +135,7 @@ final class FailedUploadTest {
                 .statusCode(status)
                 .awsErrorDetails(AwsErrorDetails.builder().errorCode(code).build())
                 .build())
-        .doReturn(CompleteMultipartUploadResponse.builder().build())
+        .doReturn(CompleteMultipartUploadResponse.builder().eTag("tag").build())
         .when(s3)
         .completeMultipartUpload(any(CompleteMultipartUploadRequest.class));
     store.write("a", out -> out.write(new byte[2 * PART_BYTES]));

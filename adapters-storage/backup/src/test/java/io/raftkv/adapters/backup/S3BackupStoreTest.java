@@ -9,6 +9,7 @@ import com.robothy.s3.rest.bootstrap.LocalS3Mode;
 import io.raftkv.application.port.backup.BackupStore;
 import io.raftkv.testkit.backup.BackupStoreContract;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
@@ -42,7 +43,8 @@ final class S3BackupStoreTest extends BackupStoreContract {
   private static String bucket() {
     buckets++;
     String bucket = "backups-" + buckets;
-    var _ = access().client().createBucket(create -> create.bucket(bucket));
+    var _ =
+        access().client(new Retries(Duration.ZERO)).createBucket(create -> create.bucket(bucket));
     return bucket;
   }
 

@@ -64,7 +64,7 @@ final class S3FailuresTest {
 
   private byte[] download() throws IOException {
     GetObjectRequest request = GetObjectRequest.builder().bucket("backups").key("a").build();
-    try (S3Client s3 = access.client();
+    try (S3Client s3 = access.client(new Retries(Duration.ZERO));
         InputStream in =
             new ResumingDownload(s3, request, new Retries(Duration.ZERO), IOException::new)) {
       return in.readAllBytes();
@@ -148,6 +148,23 @@ final class S3FailuresTest {
     assertEquals("http://localhost:1/backups/a", url("backups", false));
     assertEquals("http://localhost:1/tenant%3Amy_bucket/a", url("tenant:my_bucket", false));
     assertEquals("http://backups.localhost:1/a", url("backups", true));
+  }
+
+  @Test
+  void anEndpointOfTheEnvironmentHasTheBucketInThePath() throws IOException {
+    server.createContext(
+        "/backups/a",
+        exchange -> {
+          requests.incrementAndGet();
+          refuse(exchange, 404, "NoSuchKey");
+        });
+    System.setProperty("aws.endpointUrl", "http://localhost:" + server.getAddress().getPort());
+    try {
+      BackupLocation.parse("s3://backups").open(S3Access.of("", "", access.key())).remove("a");
+    } finally {
+      System.clearProperty("aws.endpointUrl");
+    }
+    assertEquals(1, requests.get());
   }
 
   @Test

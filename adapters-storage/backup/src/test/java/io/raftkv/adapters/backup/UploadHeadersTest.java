@@ -67,7 +67,7 @@ final class UploadHeadersTest {
       tokens.add(String.valueOf(exchange.getRequestHeaders().getFirst("X-Amz-Security-Token")));
       exchange.getRequestBody().readAllBytes();
       int status = 200;
-      String body = "<UploadId>u</UploadId>";
+      String body = "<UploadId>u</UploadId><ETag>tag</ETag>";
       if (exchange.getRequestMethod().equals("PUT")) {
         String checksum = exchange.getRequestHeaders().getFirst("Content-MD5");
         checksums.add(String.valueOf(checksum));
@@ -140,8 +140,10 @@ final class UploadHeadersTest {
     stalls.set(true);
     byte[] content = new byte[PART_BYTES];
     try (S3Client s3 =
-            S3Access.of("http://127.0.0.1:" + server.getAddress().getPort(), "", key).client();
-        MultipartUpload upload = new MultipartUpload(s3, "locked", "a", 0, Duration.ofSeconds(2))) {
+            S3Access.of("http://127.0.0.1:" + server.getAddress().getPort(), "", key)
+                .client(Retries.DEFAULT);
+        MultipartUpload upload =
+            new MultipartUpload(s3, "locked", "a", 0, Duration.ofSeconds(2), Retries.DEFAULT)) {
       upload.write(content);
       upload.complete();
     }

@@ -39,8 +39,11 @@ public final class BackupSchedule implements Backups {
   private static final int SHARE = 10;
   private static final Duration PAUSE_MAX = Duration.ofMinutes(10);
 
-  /** The wait after a first failure, which is often brief. It doubles with each further failure. */
-  private static final Duration FIRST_RETRY = Duration.ofSeconds(5);
+  /**
+   * The wait after a failure. It is short, so that the alarm ends with its cause. After a long
+   * attempt, the schedule waits twice as long as that has taken.
+   */
+  private static final Duration RETRY = Duration.ofSeconds(10);
 
   private final StoreBackups backups;
   private final Duration every;
@@ -56,7 +59,7 @@ public final class BackupSchedule implements Backups {
   private final Duration followerDelay;
   private @Nullable Instant began;
   private Instant next = Instant.MIN;
-  private Duration retry = FIRST_RETRY;
+  private @Nullable BackupName uncleared; // the newest backup, while older ones await their removal
   private boolean hadQuorum;
   private boolean wasLeader;
 
@@ -182,6 +185,7 @@ public final class BackupSchedule implements Backups {
     try {
       Instant due = due(list(), now, began, hasQuorum);
       if (now.isBefore(due)) {
+        removeObsolete();
         failure = null;
         next = due.isBefore(next) ? due : next;
       } else if (hasQuorum) {
@@ -192,11 +196,10 @@ public final class BackupSchedule implements Backups {
     } catch (IOException e) {
       failed(e);
     }
-    if (failure == null) {
-      retry = FIRST_RETRY;
-    } else {
-      next = now.plus(shorter(retry, pause));
-      retry = shorter(retry.multipliedBy(2), pause);
+    if (failure != null) {
+      Instant end = clock.instant();
+      Duration twice = Duration.between(now, end).multipliedBy(2);
+      next = end.plus(shorter(twice.compareTo(RETRY) > 0 ? twice : RETRY, pause));
     }
   }
 
@@ -241,17 +244,28 @@ public final class BackupSchedule implements Backups {
       case StoreBackups.Result.Refused(String why) -> refused(why);
       case StoreBackups.Result.Kept(BackupName name, long bytes) -> {
         newest = stored(name);
-        failure = null;
         observer.kept(name.text(), bytes, Duration.between(start, clock.instant()));
 
         // Older backups go only after the new one has been verified.
-        StoreBackups.Cleared cleared = backups.removeObsolete(name);
-        observer.removed(cleared.removed());
-        if (cleared.spared() > 0) {
-          observer.spared(cleared.spared());
-        }
-        observer.found(Optional.of(name.takenAt()), list().size());
+        uncleared = name;
+        removeObsolete();
+        failure = null;
       }
     }
+  }
+
+  private void removeObsolete() throws IOException {
+    BackupName name = uncleared;
+    if (name == null || !list().contains(name)) { // a backup that has gone replaces no older one
+      uncleared = null;
+      return;
+    }
+    StoreBackups.Cleared cleared = backups.removeObsolete(name);
+    uncleared = null;
+    observer.removed(cleared.removed());
+    if (cleared.spared() > 0) {
+      observer.spared(cleared.spared());
+    }
+    observer.found(Optional.of(name.takenAt()), list().size());
   }
 }

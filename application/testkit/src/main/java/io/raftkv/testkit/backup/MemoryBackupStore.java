@@ -19,6 +19,7 @@ public final class MemoryBackupStore implements BackupStore {
   private final NavigableMap<String, byte[]> files = new TreeMap<>();
   private long requests;
   private boolean broken;
+  private boolean isLocked;
   private boolean corrupting;
   private boolean unresponsive;
   private boolean unreadable;
@@ -29,6 +30,11 @@ public final class MemoryBackupStore implements BackupStore {
   /** Sets whether every call fails. */
   public synchronized void broken(boolean now) {
     broken = now;
+  }
+
+  /** Sets whether removals fail. */
+  public synchronized void locked(boolean now) {
+    isLocked = now;
   }
 
   /** Sets whether writes store the file with one bit changed. */
@@ -149,6 +155,9 @@ public final class MemoryBackupStore implements BackupStore {
   @Override
   public synchronized void remove(String name) throws IOException {
     check();
+    if (isLocked) {
+      throw new IOException("nothing may be removed");
+    }
     files.remove(name);
   }
 

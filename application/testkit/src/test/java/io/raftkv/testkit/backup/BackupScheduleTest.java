@@ -40,6 +40,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -412,7 +413,7 @@ final class BackupScheduleTest {
 
   /** The shards of a restored store get their keys a moment after the node is ready. */
   @Test
-  void triesAgainSoonAfterAFailureAndThenLessOften() {
+  void triesAgainSoonHoweverLongTheFailureHasLasted() {
     Node node = new Node(backupStore, true);
     behind = Refusal.MOVED;
     List<Integer> attempts = new ArrayList<>();
@@ -424,7 +425,20 @@ final class BackupScheduleTest {
         attempts.add(second);
       }
     }
-    assertEquals(List.of(0, 5, 15, 35, 75, 155, 315, 635, 995), attempts);
+    assertEquals(IntStream.rangeClosed(0, 110).mapToObj(i -> 10 * i).toList(), attempts);
+  }
+
+  @Test
+  void aFailureToRemoveLastsUntilTheRemovalSucceeds() {
+    Node node = new Node(backupStore, true);
+    backupStore.locked(true);
+    pass(HOUR.multipliedBy(3).plusMinutes(30), node);
+    assertEquals(4, backupStore.names().size());
+    assertTrue(String.valueOf(node.schedule.state().failure()).contains("nothing may be removed"));
+    backupStore.locked(false);
+    pass(Duration.ofMinutes(1), node);
+    assertNull(node.schedule.state().failure());
+    assertEquals(3, backupStore.names().size());
   }
 
   @Test

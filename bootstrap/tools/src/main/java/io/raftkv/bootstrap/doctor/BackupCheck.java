@@ -49,7 +49,9 @@ final class BackupCheck implements Check {
           Finding.fail(
               SUBJECT,
               "no backup can be kept in " + address + ": " + IoReason.alone(e),
-              IoReason.advice(e, "name a place that exists")));
+              address instanceof BackupLocation.Bucket
+                  ? "check the bucket's name, backup.s3_endpoint, and the rights of the credentials"
+                  : IoReason.advice(e, "name a place that exists")));
     }
     if (address instanceof BackupLocation.Bucket
         && !EncryptionSettings.isEnabled(settings)
