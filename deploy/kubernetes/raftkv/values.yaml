@@ -11,6 +11,9 @@ replicas: 3
 # further nodes join the cluster.
 initialReplicas: 3
 
+# With OnDelete, an upgrade replaces no pod: each gets the new values when you delete it.
+updateStrategy: RollingUpdate
+
 # Whether the pods leave their user to the platform, as OpenShift demands. Otherwise they run as user 10001.
 openshift: false
 

@@ -3,6 +3,8 @@ What Kubernetes has of this release already, as YAML:
   visible    false if Helm cannot look, as with helm template. An empty answer then says nothing
   claims     whether there are volume claims, which may have data
   nodes      the variables of the StatefulSet's template, then those of each pod: each name with its value or its secret
+  replicas   the number of pods that the StatefulSet wants; none without a StatefulSet
+  pods       whether each pod is ready, by its number
   generated  the entries of the secret that the chart has generated, in Base64
   tokens     the cluster_token of the nodes' secret and of the wanted one, by the secret's name
   clients    the peers that the network policy admits to the clients' ports; none if it admits all
@@ -11,7 +13,7 @@ This is the only file that calls lookup.
 {{- define "raftkv.lookUp" -}}
 {{- $name := include "raftkv.name" . -}}
 {{- $claims := lookup "v1" "PersistentVolumeClaim" .Release.Namespace "" -}}
-{{- $found := dict "visible" (not (empty $claims)) "claims" false "nodes" list "generated" dict "tokens" dict -}}
+{{- $found := dict "visible" (not (empty $claims)) "claims" false "nodes" list "pods" dict "generated" dict "tokens" dict -}}
 {{- range $claims.items -}}
   {{- if regexMatch (printf "^data-%s-[0-9]+$" (regexQuoteMeta $name)) .metadata.name -}}
     {{- $_ := set $found "claims" true -}}
@@ -21,10 +23,18 @@ This is the only file that calls lookup.
 {{- $pods := (lookup "v1" "Pod" .Release.Namespace "").items | default list -}}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name -}}
   {{- $pods = prepend $pods .spec.template -}}
+  {{- $_ := set $found "replicas" .spec.replicas -}}
 {{- end -}}
 {{- range $pods -}}
   {{- $labels := .metadata.labels | default dict -}}
   {{- if and (eq (get $labels "app.kubernetes.io/name") "raftkv") (eq (get $labels "app.kubernetes.io/instance") $.Release.Name) -}}
+    {{- if regexMatch (printf "^%s-[0-9]+$" (regexQuoteMeta $name)) (.metadata.name | default "") -}}
+      {{- $ready := false -}}
+      {{- range dig "status" "conditions" list . -}}
+        {{- $ready = or $ready (and (eq .type "Ready") (eq .status "True")) -}}
+      {{- end -}}
+      {{- $_ := set $found.pods (trimPrefix (printf "%s-" $name) .metadata.name) (and $ready (not .metadata.deletionTimestamp)) -}}
+    {{- end -}}
     {{- range .spec.containers -}}
       {{- if eq .name "raftkv" -}}
         {{- $variables := dict -}}

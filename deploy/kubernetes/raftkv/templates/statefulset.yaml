@@ -1,5 +1,6 @@
 {{- if include "raftkv.hasCluster" . }}
 {{- $name := include "raftkv.name" . }}
+{{- include "raftkv.guardQuorum" . }}
 {{- $encryption := .Values.encryption | default dict }}
 {{- if and $encryption.enabled (not $encryption.existingSecret) }}
 {{- fail "encryption.existingSecret is needed where encryption.enabled is true" }}
@@ -38,7 +39,11 @@ spec:
   # Updates replace one pod after the other, once the previous pod has been ready for a while. With a partition, a pod
   # that somebody deletes during the update comes back with the new version. This helps if no pod becomes ready before
   # the others are updated.
+  {{- if eq (.Values.updateStrategy | default "") "OnDelete" }}
+  updateStrategy: {type: OnDelete}
+  {{- else }}
   updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: 0}}
+  {{- end }}
   minReadySeconds: 5
   persistentVolumeClaimRetentionPolicy:
     whenScaled: {{ .Values.storage.whenScaled }}

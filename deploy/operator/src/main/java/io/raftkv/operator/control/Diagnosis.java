@@ -55,8 +55,7 @@ record Diagnosis(Function<HasMetadata, @Nullable Event> warnings, Instant now) {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String REFUSAL = "kvstore: cannot start: ";
   private static final Pattern DAMAGE =
-      Pattern.compile(
-          "folders away|empty the folder of one|bring the data folder back|/data/\\S+ is (corrupt|damaged)");
+      Pattern.compile("folders away|bring the data folder back|/data/\\S+ is (corrupt|damaged)");
 
   /**
    * The messages of a server that cannot start without its master key. A new volume would not help,

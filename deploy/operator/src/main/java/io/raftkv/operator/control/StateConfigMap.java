@@ -93,7 +93,7 @@ final class StateConfigMap {
                   + context.names().stateConfigMap()
                   + " is lost, and there are claims of the timelines "
                   + sizes.keySet()
-                  + "; delete the pods and claims that must not serve, by the label "
+                  + "; decide whose data count, take snapshots of the other volumes, and only then delete their pods and claims, by the label "
                   + ObjectNames.TIMELINE));
     }
     List<OperatorState.Retired> retired =

@@ -49,6 +49,8 @@ final class ChartIT {
       release.awaitRollout();
       assertEquals(137, status(release, leader).getLastState().getTerminated().getExitCode());
       RIG.step("the killed leader is back");
+      assertRefused(
+          release, "raftkv-1 still serves as a member", "--reuse-values --set replicas=1");
 
       RIG.faults().killApiServer();
       Pod deleted = pod(release, reader.leader());
