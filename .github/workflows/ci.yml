@@ -30,7 +30,7 @@ jobs:
       options: --privileged --init --sysctl net.ipv6.conf.all.disable_ipv6=0
     steps:
       - name: Install what the next steps need
-        run: apt-get update -qq && apt-get install -y -qq --no-install-recommends bzip2 ca-certificates curl git
+        run: apt-get update -qq && apt-get install -y -qq --no-install-recommends bzip2 ca-certificates curl git libatomic1
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # the tests of upgrades build earlier releases
@@ -40,10 +40,13 @@ jobs:
         with: {go-version: "1.27", cache: false}
       - uses: actions/setup-node@v7
         with: {node-version: "26"}
-      - uses: actions/setup-python@v6
-        with: {python-version: "3.15"}
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with: {init-shell: none}
+      - name: Install Python # the builds of setup-python need Ubuntu's newer C library
+        run: |
+          micromamba create -q -y -p /opt/python -c conda-forge python=3.15 pip
+          mkdir /opt/python/only && ln -s /opt/python/bin/python3 /opt/python/only/ # not its OpenSSL and other tools
+          echo /opt/python/only >>"$GITHUB_PATH"
       - name: Run the checks
         env:
           HOME: /root # where Java looks, too
