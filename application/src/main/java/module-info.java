@@ -55,6 +55,7 @@ module io.raftkv.application {
       io.raftkv.shards,
       io.raftkv.testkit;
   exports io.raftkv.application.health to
+      io.raftkv.adapters.http,
       io.raftkv.bootstrap,
       io.raftkv.bootstrap.config,
       io.raftkv.bootstrap.tools,

@@ -181,7 +181,9 @@
 
 #standby:                          # the other site; see docs/standby.md
 #  peer: ""                        # the URLs of its nodes
-#  api_key: ""                     # of an admin of the primary
+#  token: ""                       # the secret of both sites
+#  follow_when_empty: false
+#  api_key: ""                     # in place of the token, that of an admin of the primary
 #  ca_file: ""
 #  cert_file: ""
 #  key_file: ""

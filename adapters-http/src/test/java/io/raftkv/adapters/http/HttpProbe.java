@@ -57,6 +57,7 @@ public final class HttpProbe implements AutoCloseable {
             false,
             MetricsAuth.WITH_TENANTS,
             new ClusterTokens(List.of()),
+            new ClusterTokens(List.of()),
             EdgeOptions.PLAIN,
             null,
             0);

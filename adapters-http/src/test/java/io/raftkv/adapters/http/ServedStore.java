@@ -68,6 +68,7 @@ import org.jspecify.annotations.Nullable;
 /** An HTTP endpoint on a free loopback port, with the real store over a log in memory. */
 public final class ServedStore implements AutoCloseable {
   public static final int REQUEST_BYTES_MAX = 1 << 20;
+  public static final String STANDBY_TOKEN = "the-token-of-both-sites";
   private static final int CONNECTIONS_MAX = 4_000;
 
   /** Whether to use HTTPS. The build runs some tests a second time with HTTPS. */
@@ -248,6 +249,7 @@ public final class ServedStore implements AutoCloseable {
         true,
         setup.locked ? setup.metricsAuth : MetricsAuth.WITH_TENANTS,
         new ClusterTokens(setup.clusterToken == null ? List.of() : List.of(setup.clusterToken)),
+        new ClusterTokens(List.of(STANDBY_TOKEN)),
         setup.edge,
         setup.tls,
         setup.etcdBytesMax);

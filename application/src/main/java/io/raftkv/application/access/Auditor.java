@@ -43,6 +43,8 @@ public final class Auditor {
       }
       case Caller.Peer peer ->
           record("", "cluster_token", peer.origin(), action, object, verdict, why);
+      case Caller.OtherSite site ->
+          record("", "standby_token", site.origin(), action, object, verdict, why);
       case Caller.Unchecked unchecked ->
           record("", "", unchecked.origin(), action, object, verdict, why);
     }

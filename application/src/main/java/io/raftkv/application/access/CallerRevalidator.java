@@ -71,7 +71,7 @@ public final class CallerRevalidator {
           now.isAuthEnabled() || requiresCredentials.getAsBoolean()
               ? new Refreshed.Rejected(Denial.NO_CREDENTIAL)
               : new Refreshed.Valid(new Caller.Unchecked(origin, revision));
-      case Caller.Peer _ -> new Refreshed.Valid(caller);
+      case Caller.Peer _, Caller.OtherSite _ -> new Refreshed.Valid(caller);
     };
   }
 }

@@ -43,6 +43,8 @@ import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.shard.ShardMap;
 import java.time.InstantSource;
+import java.util.EnumSet;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -59,6 +61,10 @@ import org.jspecify.annotations.Nullable;
 public final class UserAuth implements AccessControl {
   private static final String AUTHENTICATE = "authenticate";
   private static final String NO_CREDENTIAL = DenialMessages.of(Denial.NO_CREDENTIAL);
+
+  /** The actions of a standby. Of the cluster's management, the API admits only the demotion. */
+  private static final Set<Action> OF_OTHER_SITE =
+      EnumSet.of(Action.COPY_STATE, Action.READ_CHANGES, Action.READ_STATUS, Action.MANAGE_CLUSTER);
 
   private final Supplier<AuthState> authState;
   private final CallerRevalidator callers;
@@ -287,7 +293,7 @@ public final class UserAuth implements AccessControl {
   public AuthReply confirm(Caller caller, Action action) {
     boolean fresh = action.needsQuorum();
     return switch (caller) {
-      case Caller.Peer _ -> new AuthReply.Admitted(caller);
+      case Caller.Peer _, Caller.OtherSite _ -> new AuthReply.Admitted(caller);
       case Caller.Unchecked(Origin origin, long _) when action.disclosesLocalState() ->
           openAfter(CompletableFuture.completedFuture(true), origin, () -> open(origin));
       case Caller.Unchecked(Origin origin, long _) ->
@@ -378,6 +384,8 @@ public final class UserAuth implements AccessControl {
               action == Action.MANAGE_CLUSTER || !isEnabled()
                   ? Decision.ALLOWED
                   : new Decision.Denied(Denial.ROLE);
+          case Caller.OtherSite _ ->
+              OF_OTHER_SITE.contains(action) ? Decision.ALLOWED : new Decision.Denied(Denial.ROLE);
           case Caller.Unchecked _ ->
               isEnabled() ? new Decision.Denied(Denial.NO_USER) : Decision.ALLOWED;
         };

@@ -11,7 +11,8 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The values of {@code raft.cluster_token}, as the credential of a node that asks to join.
+ * The values of {@code raft.cluster_token}, as the credential of a node that asks to join; or those
+ * of {@code standby.token}, which the other site sends as they are.
  *
  * <p>A node sends a proof in place of the token: {@code CLAIM.MAC}. The claim is its name, address
  * and kind, in Base64. The MAC is the claim's HMAC-SHA256 under the token. So a recorded proof asks
@@ -38,6 +39,11 @@ public record ClusterTokens(List<String> tokens) {
   /** Returns what a node sends with its request; empty if it has no token. */
   public String proofFor(JoinRequest request) {
     return isEmpty() ? "" : proof(claimOf(request), tokens.getFirst());
+  }
+
+  /** Returns whether the text is one of the tokens itself. */
+  public boolean contains(String sent) {
+    return tokens.stream().anyMatch(token -> areEqual(token, sent));
   }
 
   /** Returns whether the text is a token, or the proof for some request. */

@@ -3,13 +3,15 @@ package io.raftkv.application.api;
 import io.raftkv.domain.access.AuthContext;
 import io.raftkv.domain.access.Principal;
 import io.raftkv.domain.access.Rights;
+import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.Tenancy;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRanges;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sender of a request. Authentication creates callers. An adapter creates a {@link Peer}
- * itself, after it has checked the cluster's token.
+ * The sender of a request. Authentication creates callers. An adapter creates a {@link Peer} or an
+ * {@link OtherSite} itself, after it has checked the token.
  */
 public sealed interface Caller {
   /** Returns the origin of the request. */
@@ -58,6 +60,14 @@ public sealed interface Caller {
     @Override
     public Rights rights() {
       return Rights.NONE;
+    }
+  }
+
+  /** The other site, which has sent {@code standby.token}. It may do only a standby's work. */
+  record OtherSite(Origin origin) implements Caller {
+    @Override
+    public Rights rights() {
+      return new Rights(Role.READ, KeyRanges.ALL, KeyRanges.NONE);
     }
   }
 

@@ -319,11 +319,23 @@ public final class AlarmRules {
                 + Objects.requireNonNullElse(trouble, "see its log, and check its disk"));
   }
 
-  /** Evaluates whether a standby gets its primary's changes. Only its leader knows a failure. */
+  /**
+   * Evaluates whether the standby gets its primary's changes, at either site. Only a site's leader
+   * knows a failure.
+   */
   public void standby(Standby.Status status, long nanoTime) {
     StandbyState state = status.state();
-    boolean fails = state != null && state.isStandby() && status.problem() != null;
-    Duration time = notFollowing.check(fails, 0, nanoTime);
+    String problem = null;
+    if (!status.isWaiting() && (state == null || state.isStandby())) {
+      Duration lag = status.lag();
+      problem =
+          status.problem() != null || lag == null || lag.compareTo(Standby.LAG_MAX) < 0
+              ? status.problem()
+              : "it is "
+                  + lag.toSeconds()
+                  + " s behind; check the primary, its continuous backup if the standby reads that, and the clocks of both sites";
+    }
+    Duration time = notFollowing.check(problem != null, 0, nanoTime);
     alarms.set(
         AlarmCode.STANDBY_STALLED,
         time.compareTo(STANDBY_STALLED) < 0
@@ -331,7 +343,7 @@ public final class AlarmRules {
             : "the standby has not followed its primary for "
                 + time.toSeconds()
                 + " s: "
-                + status.problem());
+                + problem);
   }
 
   /**

@@ -240,7 +240,7 @@ public final class ErasureSchedule {
           getClass(),
           "the erasure is not complete, because it leaves files that were set aside: "
               + String.join(", ", copies)
-              + "; delete them, and call POST /admin/erase");
+              + "; they may be the only copy of lost writes, so delete them only if you need nothing in them, and call POST /admin/erase");
     } else {
       log.warn(
           getClass(),

@@ -13,6 +13,8 @@ import io.raftkv.application.api.admin.NodeStatus;
 import io.raftkv.application.api.admin.Standby;
 import io.raftkv.application.api.admin.StoreStatistics;
 import io.raftkv.domain.OldestRelease;
+import io.raftkv.domain.changelog.ChangeCursor;
+import io.raftkv.domain.changelog.ChangePosition;
 import io.raftkv.domain.standby.StandbyState;
 import java.time.Duration;
 import java.time.Instant;
@@ -203,6 +205,32 @@ final class AlarmRulesTest {
         new Standby.Status(1, 1, new StandbyState(role, 2, 3, null, 0), null, problem, false);
     for (long period = from; period <= to; period++) {
       rules.standby(status, period * HealthEvaluator.PERIOD.toNanos());
+    }
+  }
+
+  @Test
+  void bothSitesRaiseAnAlarmWhileTheStandbyIsBehind() {
+    var following =
+        new StandbyState(
+            StandbyState.Role.FOLLOWING,
+            2,
+            3,
+            ChangePosition.of(Map.of(0L, ChangeCursor.NEW_GROUP)),
+            0);
+    long periods = AlarmRules.STANDBY_STALLED.dividedBy(HealthEvaluator.PERIOD) + 2;
+    long period = 0;
+    for (Standby.Status status :
+        List.of(
+            new Standby.Status(1, 1, following, Duration.ofSeconds(42), null, false),
+            new Standby.Status(1, 1, null, null, "the other site is 42 s behind", false))) {
+      for (long end = period + periods; period < end; period++) {
+        rules.standby(status, period * HealthEvaluator.PERIOD.toNanos());
+      }
+      assertTrue(message().contains("42 s behind"), message());
+      rules.standby(
+          new Standby.Status(1, 1, following, Duration.ofSeconds(12), null, false),
+          period++ * HealthEvaluator.PERIOD.toNanos());
+      assertEquals("", codes());
     }
   }
 

@@ -81,14 +81,16 @@ public record NodeTasks(
   }
 
   /**
-   * Starts the tasks for the other site once the cluster has a role. A plain primary needs none.
+   * Starts the tasks for the other site once the cluster has a role, or at once if it knows that
+   * site.
    */
   private PeriodicTask standbyStarter(TaskRunner runner) {
     AtomicBoolean isStarted = new AtomicBoolean();
     return new PeriodicTask(
         ROLE,
         () -> {
-          if (host.cluster().role().state() != null && !isStarted.getAndSet(true)) {
+          if ((siteCheck.isPresent() || host.cluster().role().state() != null)
+              && !isStarted.getAndSet(true)) {
             Duration period = StandbyFollower.PERIOD;
             runner.start(new PeriodicTask(period, TaskThread.STANDBY, follower::run));
             runner.start(new PeriodicTask(period, TaskThread.STANDBY_AUTH, standbyAuth::run));

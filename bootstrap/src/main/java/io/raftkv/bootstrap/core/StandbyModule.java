@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.core;
 
+import dagger.BindsOptionalOf;
 import dagger.Module;
 import dagger.Provides;
 import io.raftkv.application.admission.StandbyFeed;
@@ -40,6 +41,9 @@ public interface StandbyModule {
     return new StandbyFollower(first, host, otherSite.orElse(null), log);
   }
 
+  @BindsOptionalOf
+  SiteCheck.WhenEmpty whenEmpty();
+
   @Provides
   @Singleton
   static Optional<SiteCheck> check(
@@ -48,14 +52,18 @@ public interface StandbyModule {
       ChangeLog changes,
       AccessOptions access,
       Optional<ChangeSource> otherSite,
+      Optional<SiteCheck.WhenEmpty> whenEmpty,
+      Standby standby,
       ServerLog log) {
+    boolean follows = whenEmpty.equals(Optional.of(SiteCheck.WhenEmpty.FOLLOW));
     return otherSite.map(
         other ->
             new SiteCheck(
-                first.stateMachine(),
+                first,
                 host,
                 changes,
                 other,
+                follows ? standby : null,
                 access.isEnabled(),
                 log,
                 host.parallel()));

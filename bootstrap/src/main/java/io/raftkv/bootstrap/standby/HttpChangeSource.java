@@ -53,7 +53,7 @@ public final class HttpChangeSource implements ChangeSource {
   public HttpChangeSource(PeerSite site, Duration silence, boolean needsPlainPrimary) {
     this.needsPlainPrimary = needsPlainPrimary;
     this.site = site;
-    this.anonymous = site.withoutApiKey();
+    this.anonymous = site.withoutCredentials();
     this.silence = silence;
   }
 
@@ -201,7 +201,8 @@ public final class HttpChangeSource implements ChangeSource {
 
   private static SiteReport parseReport(NodeResponse response) throws IOException {
     JsonNode json =
-        response.fields("store", "writes", "peer", "revision", "has_shards", "followed_revision");
+        response.fields(
+            "store", "writes", "peer", "revision", "has_shards", "followed_revision", "lag_ms");
     try {
       return new SiteReport(
           HexFormat.fromHexDigitsToLong(field(json, "store")),
@@ -210,6 +211,7 @@ public final class HttpChangeSource implements ChangeSource {
           Long.parseLong(field(json, "revision")),
           Boolean.parseBoolean(field(json, "has_shards")),
           Long.parseLong(field(json, "followed_revision")),
+          json.path("lag_ms").asLong(SiteReport.NO_LAG),
           0);
     } catch (IllegalArgumentException e) {
       throw new IOException("the response is no report of a site", e);

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSocketFactory;
@@ -25,7 +26,7 @@ public final class PeerSite {
   private static final Duration CONNECT = Duration.ofSeconds(3);
 
   private final List<URI> nodes;
-  private final String apiKey;
+  private final Map<String, String> credentials;
   private final Supplier<SSLSocketFactory> tls;
   private volatile @Nullable SSLSocketFactory sockets;
   private volatile int current;
@@ -44,18 +45,19 @@ public final class PeerSite {
   /**
    * Creates the client, which connects at its first request.
    *
-   * @param apiKey empty for none
+   * @param credentials the values of the headers that identify this site; empty texts are not sent
    * @param tls reads the TLS files: now, and again after each failure, since they may be renewed
    */
-  public PeerSite(List<String> urls, String apiKey, Supplier<SSLSocketFactory> tls) {
+  public PeerSite(
+      List<String> urls, Map<String, String> credentials, Supplier<SSLSocketFactory> tls) {
     this.nodes = urls.stream().map(URI::create).toList();
-    this.apiKey = apiKey;
+    this.credentials = Map.copyOf(credentials);
     this.tls = tls;
     this.sockets = urls.stream().anyMatch(url -> url.startsWith("https:")) ? tls.get() : null;
   }
 
-  PeerSite withoutApiKey() {
-    return new PeerSite(nodes.stream().map(URI::toString).toList(), "", tls);
+  PeerSite withoutCredentials() {
+    return new PeerSite(nodes.stream().map(URI::toString).toList(), Map.of(), tls);
   }
 
   /**
@@ -96,8 +98,10 @@ public final class PeerSite {
       try {
         NodeRequest request =
             new NodeRequest(node.resolve(target), sockets(node), CONNECT, silence)
-                .header("X-Raft-Labels", "true") // without it, 1.3.0 leaves the labels out
-                .header("X-API-Key", apiKey);
+                .header("X-Raft-Labels", "true"); // without it, 1.3.0 leaves the labels out
+        for (Map.Entry<String, String> credential : credentials.entrySet()) {
+          request = request.header(credential.getKey(), credential.getValue());
+        }
         T result =
             (body == null ? request : request.post(body))
                 .send(response -> reader.read(successful(response)));
@@ -131,7 +135,11 @@ public final class PeerSite {
     }
     JsonNode error = response.fields("error", "code");
     if (status == 401 || status == 403) {
-      throw new Refused(DENIED, "status " + status + "; set standby.api_key to an admin's API key");
+      throw new Refused(
+          DENIED,
+          "status "
+              + status
+              + "; give both sites the same standby.token, or a valid standby.api_key");
     }
     if (status == 404 || !error.path("error").isTextual() || !error.path("code").isTextual()) {
       throw new IOException("status " + status + "; is this the HTTP port of a current RaftKV?");

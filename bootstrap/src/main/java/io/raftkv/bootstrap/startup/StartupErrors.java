@@ -49,7 +49,7 @@ public final class StartupErrors {
     // Another folder would be no cure for damage: the server would start without its data.
     String advice =
         DAMAGE.matcher(reason).find()
-            ? "put the file back from a copy, or restore a backup (raftkv restore); a node of a cluster can also be removed and join again with empty folders"
+            ? "put the file back from a copy, or restore a backup (raftkv restore); if the other nodes of a cluster serve, you can also remove this one, move its folders away, and let it join again"
             : IoReason.advice(error, "choose another --storage.data-dir");
     return "the data folder " + absolute(dataFolder) + " cannot be used: " + reason + "; " + advice;
   }

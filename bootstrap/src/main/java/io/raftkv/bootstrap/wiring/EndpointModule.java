@@ -46,6 +46,7 @@ import io.raftkv.bootstrap.config.ListenUrl;
 import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.SecuritySettings;
 import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.config.StandbySettings;
 import io.raftkv.bootstrap.config.TlsSettings;
 import io.raftkv.bootstrap.config.TransitionSettings;
 import io.raftkv.bootstrap.core.NodeOptions;
@@ -225,6 +226,7 @@ interface EndpointModule {
             configuration.value(Settings.METRICS_ENABLED),
             metricsAuth(configuration),
             new ClusterTokens(configuration.value(Settings.CLUSTER_TOKEN)),
+            new ClusterTokens(configuration.value(StandbySettings.TOKEN)),
             edge,
             serverTls(configuration, tls),
             EtcdSettings.isEnabled(configuration)

@@ -9,6 +9,7 @@ import io.raftkv.application.backup.RetentionPolicy;
 import io.raftkv.application.backup.port.ChangeSource;
 import io.raftkv.application.port.backup.BackupStore;
 import io.raftkv.application.port.changelog.ChangeCodec;
+import io.raftkv.application.standby.SiteCheck;
 import io.raftkv.bootstrap.backup.ArchiveSources;
 import io.raftkv.bootstrap.backup.BackupLogger;
 import io.raftkv.bootstrap.backup.VerifiedFormat;
@@ -27,6 +28,7 @@ import io.raftkv.bootstrap.tls.StandbyTls;
 import jakarta.inject.Singleton;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -88,6 +90,13 @@ interface SitesModule {
     return Optional.ofNullable(source);
   }
 
+  @Provides
+  static SiteCheck.WhenEmpty whenEmpty(Configuration configuration) {
+    return configuration.value(StandbySettings.FOLLOW_WHEN_EMPTY)
+        ? SiteCheck.WhenEmpty.FOLLOW
+        : SiteCheck.WhenEmpty.ASK;
+  }
+
   private static @Nullable ChangeSource peer(Configuration configuration) {
     List<String> urls = configuration.value(StandbySettings.PEER);
     if (urls.isEmpty()) {
@@ -96,7 +105,11 @@ interface SitesModule {
     return new HttpChangeSource(
         new PeerSite(
             urls,
-            configuration.value(StandbySettings.API_KEY),
+            Map.of(
+                "X-API-Key",
+                configuration.value(StandbySettings.API_KEY),
+                "X-Standby-Token",
+                configuration.value(StandbySettings.TOKEN).stream().findFirst().orElse("")),
             () -> StandbyTls.sockets(configuration)),
         PEER_SILENCE,
         EncryptionSettings.isPlainByDefault(configuration));

@@ -85,7 +85,9 @@ final class HttpChangeSourceTest {
 
   private static HttpChangeSource source(String... urls) {
     return new HttpChangeSource(
-        new PeerSite(List.of(urls), "key", Assertions::fail), Duration.ofSeconds(2), false);
+        new PeerSite(List.of(urls), Map.of("X-API-Key", "key"), Assertions::fail),
+        Duration.ofSeconds(2),
+        false);
   }
 
   @ParameterizedTest
@@ -94,7 +96,7 @@ final class HttpChangeSourceTest {
       throws IOException {
     String members =
         "{\"nodes\":[{\"id\":\"e\",\"settings\":{\"encryption.key\":\"" + otherKey + "\"}}]}";
-    PeerSite site = new PeerSite(List.of(node("200 OK", members, 0)), "", Assertions::fail);
+    PeerSite site = new PeerSite(List.of(node("200 OK", members, 0)), Map.of(), Assertions::fail);
     HttpChangeSource source = new HttpChangeSource(site, Duration.ofSeconds(20), needsPlain);
     for (Executable call : List.<Executable>of(() -> source.base(7), () -> source.read(7, AT))) {
       String why = assertThrows(IOException.class, call).toString(); // the node has one response
@@ -106,7 +108,7 @@ final class HttpChangeSourceTest {
   void aSiteThatHasNotReportedItsSettingsDoesNotCountAsPlain() throws IOException {
     PeerSite site =
         new PeerSite(
-            List.of(node("200 OK", "{\"nodes\":[{\"id\":\"e\"}]}", 0)), "", Assertions::fail);
+            List.of(node("200 OK", "{\"nodes\":[{\"id\":\"e\"}]}", 0)), Map.of(), Assertions::fail);
     HttpChangeSource source = new HttpChangeSource(site, Duration.ofSeconds(1), true);
     String why = assertThrows(IOException.class, () -> source.base(7)).toString();
     assertTrue(why.contains("has not yet reported"), why);
@@ -134,7 +136,9 @@ final class HttpChangeSourceTest {
 
   @Test
   void aKeyThatNoHeaderCanCarryIsNotShown() throws IOException {
-    PeerSite site = new PeerSite(List.of(node("200 OK", "", 0)), "secret\nkey", Assertions::fail);
+    PeerSite site =
+        new PeerSite(
+            List.of(node("200 OK", "", 0)), Map.of("X-API-Key", "secret\nkey"), Assertions::fail);
     HttpChangeSource source = new HttpChangeSource(site, Duration.ofSeconds(2), false);
     assertFalse(
         assertThrows(IOException.class, () -> source.read(7, AT)).toString().contains("secret"));
@@ -157,7 +161,7 @@ final class HttpChangeSourceTest {
             .formatted(writes)
             .replace('\'', '"');
     assertEquals(
-        new SiteReport(10, SiteReport.Writes.valueOf(writes), 7, 5, true, 3, 0),
+        new SiteReport(10, SiteReport.Writes.valueOf(writes), 7, 5, true, 3, SiteReport.NO_LAG, 0),
         source(node("200 OK", report, 0)).report(7));
     HttpChangeSource lacking = source(node("200 OK", report.replace("has_shards", "x"), 0));
     assertThrows(IOException.class, () -> lacking.report(7));

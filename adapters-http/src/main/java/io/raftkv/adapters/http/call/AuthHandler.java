@@ -34,6 +34,13 @@ public final class AuthHandler {
               + " which it proves in the header "
               + CLUSTER_TOKEN_NAME);
 
+  private static final HttpString STANDBY_TOKEN = new HttpString("X-Standby-Token");
+  private static final Problem WRONG_STANDBY_TOKEN =
+      new Problem(
+          Problem.Kind.UNAUTHENTICATED,
+          "unauthenticated",
+          "this is not the standby.token of this site");
+
   private final AdmissionControl admissionControl;
   private final AdmissionControl unlimited;
   private final AdmissionControl forProbes;
@@ -81,12 +88,13 @@ public final class AuthHandler {
           call, used.admitEvenIfStale(credentials(call), call.origin(), action, call.name()), next);
       return;
     }
-    Admission newcomer = rule == Rule.JOIN ? newcomer(used, call, action) : null;
+    Admission byToken =
+        rule == Rule.JOIN ? newcomer(used, call, action) : otherSite(used, call, action);
     proceed(
         call,
-        newcomer == null
+        byToken == null
             ? used.admit(credentials(call), call.origin(), action, call.name())
-            : newcomer,
+            : byToken,
         next);
   }
 
@@ -173,6 +181,20 @@ public final class AuthHandler {
     return tokens.accepts(clusterToken(call))
         ? admissionControl.admit(new Caller.Peer(call.origin()), action, call.name())
         : admissionControl.refuse(NO_TOKEN, call.origin(), action, call.name());
+  }
+
+  /** Authenticates the other site by its token. Returns null if other credentials may count. */
+  private static @Nullable Admission otherSite(
+      AdmissionControl admissionControl, HttpCall call, Action action) {
+    ClusterTokens tokens = call.options().standbyTokens();
+    if (!call.route().isForOtherSite()
+        || tokens.isEmpty()
+        || !call.requestHeaders().contains(STANDBY_TOKEN)) {
+      return null;
+    }
+    return tokens.contains(call.requestHeaders().getFirst(STANDBY_TOKEN))
+        ? admissionControl.admit(new Caller.OtherSite(call.origin()), action, call.name())
+        : admissionControl.refuse(WRONG_STANDBY_TOKEN, call.origin(), action, call.name());
   }
 
   /**

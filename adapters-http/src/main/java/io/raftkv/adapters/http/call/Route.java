@@ -27,6 +27,7 @@ public final class Route {
   private final Map<HttpString, Entry> entries = new LinkedHashMap<>();
   private boolean longLived;
   private boolean vital;
+  private boolean forOtherSite;
   private boolean ofAccounts;
   private boolean withSlashes;
 
@@ -97,6 +98,16 @@ public final class Route {
   public Route vital() {
     vital = true;
     return this;
+  }
+
+  /** Marks a route that the other site may also call with {@code standby.token}. */
+  public Route forOtherSite() {
+    forOtherSite = true;
+    return this;
+  }
+
+  public boolean isForOtherSite() {
+    return forOtherSite;
   }
 
   boolean isForLogins() {

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param metricsAuth when {@code GET /metrics} needs credentials
  * @param clusterTokens the tokens of which a node must prove one to join the cluster, if there are
  *     any
+ * @param standbyTokens the tokens with which the other site may do a standby's work
  * @param edge the settings for proxies and browsers
  * @param tls the settings of TLS, which then replaces plain HTTP; null for plain HTTP
  * @param etcdRequestBytes the longest request that this node takes from clients of etcd; 0 if it
@@ -38,6 +39,7 @@ public record HttpOptions(
     boolean metricsEnabled,
     MetricsAuth metricsAuth,
     ClusterTokens clusterTokens,
+    ClusterTokens standbyTokens,
     EdgeOptions edge,
     @Nullable ServerTls tls,
     int etcdRequestBytes) {

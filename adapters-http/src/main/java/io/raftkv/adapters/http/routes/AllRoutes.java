@@ -35,6 +35,7 @@ import io.raftkv.application.admission.UseCases;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.admin.Cluster;
 import io.raftkv.application.api.admin.NodeStatusProvider;
+import io.raftkv.application.api.admin.Standby;
 import io.undertow.util.Methods;
 import java.util.function.Supplier;
 
@@ -67,7 +68,7 @@ public final class AllRoutes {
         new BackupRoute(useCases));
     addStoredBackups(routes, new StoredBackupRoutes(useCases.backups(), useCases.standby()));
     new DebugRoute(useCases).addTo(routes);
-    addCluster(routes, useCases.cluster(), useCases.node());
+    addCluster(routes, useCases.cluster(), useCases.node(), useCases.standby());
     new TopRoute(useCases.load()).addTo(routes);
     new ShardRoutes(useCases.shards()).addTo(routes);
     new StandbyRoutes(useCases.standby()).addTo(routes);
@@ -350,12 +351,14 @@ public final class AllRoutes {
                     AdminRoutes::bumpRevision));
   }
 
-  private static void addCluster(Routes routes, Cluster cluster, NodeStatusProvider node) {
-    ClusterRoutes views = new ClusterRoutes(cluster, node);
+  private static void addCluster(
+      Routes routes, Cluster cluster, NodeStatusProvider node, Standby standby) {
+    ClusterRoutes views = new ClusterRoutes(cluster, node, standby);
     ClusterChangeRoutes changes = new ClusterChangeRoutes(cluster);
     routes
         .add(
             Route.at("/cluster/nodes")
+                .forOtherSite() // which asks whether this site encrypts its files
                 .on(
                     Methods.GET,
                     Rule.READ_STATUS,

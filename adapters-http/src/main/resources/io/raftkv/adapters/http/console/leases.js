@@ -95,8 +95,10 @@ export function leasePage(main, parameters, signal) {
     try {
       lease = await read(id, KEYS_MAX, signal) ?? { keys: [], ended: true };
     } catch (fault) {
-      if (shown === null && !isLeft(fault)) {
-        refill(end, fault.message);
+      if (!isLeft(fault)) {
+        refill(left, 'unknown');
+        refill(end, rows.childElementCount === 0 ? fault.message : `These keys may be old. ${fault.message}`);
+        shown = null;
       }
       throw fault;
     }

@@ -1,6 +1,6 @@
 // The page with an overview of the cluster.
 
-import { ask, json } from './api.js';
+import { ask, json, sentence } from './api.js';
 import { busy, tell } from './dialogs.js';
 import { button, el, refill } from './dom.js';
 import { bytes, count, many } from './format.js';
@@ -11,17 +11,16 @@ import { every } from './poll.js';
 import { save } from './save.js';
 import { may } from './session.js';
 import { shardSection } from './shards.js';
-import { judge } from './verdict.js';
 
 const PAUSE_MILLIS = 2_000;
+const LOOKS = { healthy: 'good', degraded: 'warned', failing: 'bad' };
 
 /** Fills the page and returns its title. */
 export function overviewPage(main, _, signal) {
   const verdict = el('div', { class: 'verdict', role: 'status' }, el('p', {}, 'Asking…'));
   const facts = new Facts();
   const nodes = new Nodes();
-  let stopped = 0;
-  const shards = shardSection(signal, (number) => { stopped = number; });
+  const shards = shardSection(signal);
   refill(main,
     el('div', { class: 'head' }, el('h1', {}, 'Overview'), may('admin') && copies()),
     verdict, facts.node, nodes.node, shards, gauges(signal));
@@ -40,11 +39,7 @@ export function overviewPage(main, _, signal) {
       say({ look: 'bad', lines: [fault.message] });
       throw fault;
     });
-    const judged = judge(now);
-    say(stopped === 0 || judged.look === 'bad' ? judged : {
-      look: 'bad',
-      lines: [`The keys of ${many(stopped, 'shard')} wait for a leader. Start the nodes that are silent below.`],
-    });
+    say({ look: LOOKS[now.health], lines: describe(now) });
     facts.show(now);
     nodes.show(now);
   });
@@ -52,18 +47,22 @@ export function overviewPage(main, _, signal) {
 }
 
 async function look(signal) {
-  const [members, leadership, stats, ready] = await Promise.all([
+  const [{ nodes, health, problems }, leadership, stats] = await Promise.all([
     json('GET', 'cluster/nodes', { signal }),
     json('GET', 'cluster/leadership', { signal }),
     json('GET', 'stats', { signal }),
-    json('GET', 'ready', { signal }).catch((fault) => {
-      if (fault.status === 503) {
-        return { obstacle: fault.message };
-      }
-      throw fault;
-    }),
   ]);
-  return { nodes: members.nodes, leadership, stats, obstacle: ready.obstacle ?? null };
+  return { nodes, health, problems, leadership, stats };
+}
+
+/** Returns the server's own words for its problems, or else says who serves. */
+function describe({ nodes, problems, leadership }) {
+  if (problems.length > 0) {
+    return problems.map(({ message }) => sentence(message));
+  }
+  return [leadership.state === 'standalone'
+    ? 'This server stands alone, and serves.'
+    : `${leadership.leader_id} leads, and all ${many(nodes.length, 'node')} serve.`];
 }
 
 /** The main numbers of the store and the cluster. */

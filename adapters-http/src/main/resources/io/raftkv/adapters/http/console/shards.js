@@ -8,11 +8,8 @@ import { every } from './poll.js';
 const PAUSE_MILLIS = 2_000;
 const NUMBERS = ['Keys', 'Memory', 'Requests/s'];
 
-/**
- * Returns the section of shards, which is hidden while the cluster has none. `stopped` takes the
- * number of shards whose keys nobody serves.
- */
-export function shardSection(signal, stopped) {
+/** Returns the section of shards, which is hidden while the cluster has none. */
+export function shardSection(signal) {
   const summary = el('p', { class: 'quiet' });
   const table = el('table', {});
   const section = el('section', { 'aria-labelledby': 'shards' },
@@ -25,7 +22,6 @@ export function shardSection(signal, stopped) {
     const { shards, nodes } = await json('GET', 'cluster/shards', { signal });
     const live = shards.filter((shard) => shard.stage !== 'ended');
     const now = JSON.stringify([live, nodes]);
-    stopped(live.filter((shard) => shard.id !== 0 && shard.stage !== 'filling' && !shard.leader_id).length);
     section.hidden = live.length < 2;
     if (!section.hidden && now !== shown) { // otherwise selected text would be lost each time
       shown = now;

@@ -146,6 +146,7 @@ final class ClientCertificateTest {
                 false,
                 MetricsAuth.WITH_TENANTS,
                 new ClusterTokens(List.of()),
+                new ClusterTokens(List.of()),
                 EdgeOptions.PLAIN,
                 tls,
                 0),

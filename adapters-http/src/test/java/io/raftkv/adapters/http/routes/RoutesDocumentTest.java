@@ -32,7 +32,11 @@ final class RoutesDocumentTest extends LockedTestCase {
                       route.template() + " " + method,
                       "| `%s %s` | %s | %s |\n"
                           .formatted(
-                              method, route.template(), who(entry.rule()), entry.purpose())));
+                              method,
+                              route.template(),
+                              who(entry.rule())
+                                  + (route.isForOtherSite() ? ", or the other site" : ""),
+                              entry.purpose())));
     }
     return BEGIN + "| route | who | |\n|---|---|---|\n" + String.join("", rows.values()) + END;
   }

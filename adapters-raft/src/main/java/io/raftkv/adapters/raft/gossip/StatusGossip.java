@@ -467,7 +467,7 @@ public final class StatusGossip {
           + " at "
           + identity.address()
           + " belongs to another cluster (raft.initial_cluster must be the same on all nodes,"
-          + " and their data must be of one cluster); decide whose data count before you empty any folder";
+          + " and their data must be of one cluster); decide whose data count before you move any folder away";
     }
     if (caller.isForeign()) {
       return OTHER_CLUSTER
@@ -476,8 +476,8 @@ public final class StatusGossip {
           + " at "
           + identity.address()
           + " belongs to another cluster with the same members: one of the two nodes was restored,"
-          + " recovered or emptied without the other; decide whose data count, and let the other"
-          + " node join with empty folders (raft.join_addr)";
+          + " recovered or emptied without the other; decide whose data count, move the other"
+          + " node's folders away, and let it join (raft.join_addr)";
     }
     if (hasLostData(report)) {
       return LOST_DATA

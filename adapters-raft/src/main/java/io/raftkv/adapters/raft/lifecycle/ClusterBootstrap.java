@@ -109,7 +109,7 @@ public final class ClusterBootstrap {
       if (logged.addAll(reasons)) {
         LOG.warn(
             "{}. This node waits until all members of that cluster have stopped. If that cluster"
-                + " is the right one, remove this member from it, wipe it, and add it again",
+                + " is the right one, remove this member from it, move its folders away, and add it again",
             reasons.getFirst());
       }
       pause();
@@ -281,7 +281,7 @@ public final class ClusterBootstrap {
       if (hasOtherCluster(other.getValue(), self)) {
         return other.getKey()
             + " has other data than this node, or belongs to an existing cluster; restore the"
-            + " same backup into both, or empty the folder of one, which then joins the other";
+            + " same backup into both, or decide whose data count, and move the other node's folders away, so that it joins";
       }
     }
     return null;

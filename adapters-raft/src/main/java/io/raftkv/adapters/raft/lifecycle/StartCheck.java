@@ -223,7 +223,7 @@ public final class StartCheck {
               + " is the log of a node with another data folder: "
               + options.memberFile()
               + " is missing; choose another raft.raft_dir, or bring the data folder back."
-              + " To wipe or restore a member of bin/etcd, empty its --wal-dir too");
+              + " To reset or restore a member of bin/etcd, move the files of its --wal-dir away too");
     }
     return switch (options.startMode()) {
       case StartMode.ExistingDataOnly _ ->

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ListCheck {
   private static final String ADVICE =
-      "; decide whose data count, and stop the nodes with other data, or start them with empty directories";
+      "; decide whose data count, and stop the nodes with other data; to let them join, move their directories away";
 
   private final LocalIdentity identity;
   private final CurrentReplica current;

@@ -99,7 +99,7 @@ final class SwapRule {
         other.member().name()
             + " belongs to a cluster that has had a leader, and does not expect these data. This"
             + " node waits until all members of that cluster have stopped. If that cluster is the"
-            + " right one, remove this member from it, wipe it, and add it again");
+            + " right one, remove this member from it, move its folders away, and add it again");
   }
 
   private static boolean isAtAddressOfVoter(SwapStatus other, SwapStatus own) {

@@ -56,6 +56,7 @@ final class ArchivedSite {
         at.first().revision(),
         at.hasShards(),
         0,
+        SiteReport.NO_LAG,
         Math.max(1, millis));
   }
 }

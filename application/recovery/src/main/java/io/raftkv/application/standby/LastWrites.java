@@ -147,7 +147,16 @@ final class LastWrites {
     if (!follower.hasSource()) {
       return StandbyFollower.NO_SOURCE;
     }
-    ChangeBatch missing = missing(state.peer());
+    ChangeBatch missing;
+    try {
+      missing = missing(state.peer());
+    } catch (IOException e) {
+      throw new IOException(
+          "a planned promotion needs the primary's last writes, but cannot get them: "
+              + e.getMessage()
+              + ". Nothing was changed. Bring the primary back; only if its site is lost, add --force, which loses those writes",
+          e);
+    }
     if (!missing.records().isEmpty()
         && groups.environment().clock().millis() - state.completeMillis()
             > SWITCH_LAG_MAX.toMillis()) {

@@ -11,6 +11,7 @@ import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.standby.StandbyCommand;
 import io.raftkv.domain.standby.StandbyState;
 import java.io.IOException;
+import java.time.Duration;
 
 /** Reads and changes the role of this cluster, in all its groups. Thread-safe; blocks. */
 record OwnSite(ClusterGroups groups) {
@@ -30,7 +31,16 @@ record OwnSite(ClusterGroups groups) {
         cluster.view().revision(),
         !cluster.ownership().isUndivided(),
         followed == null ? 0 : followed.first().revision(),
+        state != null && state.role() == StandbyState.Role.FOLLOWING
+            ? lag(state).toMillis()
+            : SiteReport.NO_LAG,
         0);
+  }
+
+  /** Returns the age of a standby's data. */
+  Duration lag(StandbyState state) {
+    return Duration.ofMillis(
+        Math.max(0, groups.environment().clock().millis() - state.completeMillis()));
   }
 
   /** Returns false if this cluster is a standby, or has another successor. */

@@ -2,9 +2,11 @@ package io.raftkv.application.standby;
 
 import io.raftkv.application.api.admin.ChangeLog;
 import io.raftkv.application.api.admin.SiteReport;
+import io.raftkv.application.api.admin.Standby;
 import io.raftkv.application.backup.port.ChangeSource;
 import io.raftkv.application.cluster.ClusterGroups;
 import io.raftkv.application.cluster.WriteHold;
+import io.raftkv.application.group.Group;
 import io.raftkv.application.port.ServerLog;
 import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
@@ -28,11 +30,17 @@ public final class SiteCheck {
   private static final Duration RETRY = Duration.ofSeconds(1);
   private static final Duration RETRY_WHILE_SERVING = Duration.ofSeconds(5);
 
+  private static final String AWAITS_PRIMARY =
+      "this site is empty, and becomes the standby once the other site runs as a primary";
+  private static final String CANNOT_FOLLOW = "this site is empty, but cannot become the standby: ";
+
   private final ClusterGroups groups;
+  private final Group first;
   private final StateMachine machine;
   private final OwnSite site;
   private final ChangeLog changes;
   private final ChangeSource source;
+  private final @Nullable Standby standby;
   private final boolean needsAdmin;
   private final ServerLog log;
   private final Executor threads;
@@ -44,22 +52,34 @@ public final class SiteCheck {
   private long startNanos;
   private long dueNanos;
 
+  /** The behaviour of a site that has never had a key. */
+  public enum WhenEmpty {
+    /** The site takes writes unless the other one has keys, and follows only by a command. */
+    ASK,
+    /** The site takes no writes, and follows as soon as the other one is a primary. */
+    FOLLOW
+  }
+
   /**
    * Creates the check.
    *
+   * @param standby lets an empty site follow; null with {@link WhenEmpty#ASK}
    * @param needsAdmin whether the node's settings require credentials
    * @param threads runs tasks that may wait long for the other site
    */
   public SiteCheck(
-      StateMachine first,
+      Group first,
       ClusterGroups groups,
       ChangeLog changes,
       ChangeSource source,
+      @Nullable Standby standby,
       boolean needsAdmin,
       ServerLog log,
       Executor threads) {
     this.groups = groups;
-    this.machine = first;
+    this.first = first;
+    this.machine = first.stateMachine();
+    this.standby = standby;
     this.site = new OwnSite(groups);
     this.changes = changes;
     this.source = source;
@@ -116,6 +136,10 @@ public final class SiteCheck {
     if (hasRole()) {
       return;
     }
+    if (standby != null && own.isEmpty() && other.writes() != SiteReport.Writes.REFUSED) {
+      follow(standby, other);
+      return;
+    }
     switch (judge(own, other)) {
       case SiteVerdict.Serve(boolean isFinal) ->
           serve(isFinal && !(other.isArchived() && source.cluster() != null));
@@ -137,6 +161,22 @@ public final class SiteCheck {
     if (!own.isEmpty() || !other.isEmpty() || other.isArchived()) {
       pause(RETRY);
     }
+  }
+
+  /** Only the leader begins to follow, since each attempt costs the primary a backup. */
+  private void follow(Standby role, SiteReport other) {
+    String why = AWAITS_PRIMARY;
+    if (other.writes() == SiteReport.Writes.TAKEN && first.replication().cluster().leads()) {
+      switch (role.follow(false)) {
+        case Standby.Reply.Done _ -> {
+          return;
+        }
+        case Standby.Reply.Rejected(String reason) -> why = CANNOT_FOLLOW + reason;
+        case Standby.Reply.Failed(String reason) -> why = CANNOT_FOLLOW + reason;
+      }
+    }
+    holdBack(why);
+    pause(RETRY);
   }
 
   private @Nullable SiteReport ask(long ownId) throws IOException {
@@ -192,7 +232,12 @@ public final class SiteCheck {
    * @param failure null if no other site runs
    */
   private void unanswered(@Nullable String failure) {
-    if (hold != null && !hasSeenConflict) {
+    if (hold != null
+        && standby != null
+        && machine.view().revision() == 0
+        && groups.map().all().isEmpty()) {
+      holdBack(failure == null ? AWAITS_PRIMARY : CANNOT_FOLLOW + failure);
+    } else if (hold != null && !hasSeenConflict) {
       boolean isUnused = machine.isNew() || machine.role().isRestoredAt(machine.view().revision());
       if (failure == null || !isUnused) {
         serve(false);

@@ -24,9 +24,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's work for the other site: a standby follows its primary, and a cluster that was
- * promoted by force demotes the former one. One thread calls {@link #run} once in a {@link
- * #PERIOD}.
+ * The leader's work for the other site: a standby follows its primary, a primary looks after its
+ * standby, and a cluster that was promoted by force demotes the former primary. One thread calls
+ * {@link #run} once in a {@link #PERIOD}.
  */
 public final class StandbyFollower {
   public static final Duration PERIOD = Duration.ofMillis(100);
@@ -50,10 +50,16 @@ public final class StandbyFollower {
   private static final String PRIMARY_DEMOTED =
       "the primary is demoted; promote this standby, or point it at the new primary and run kvcli standby follow --discard";
 
+  private static final String LOST_FOR_GOOD =
+      "; if that site is lost for good, remove standby.peer and standby.from from all nodes, and run kvcli standby promote --force again";
+  private static final String GIVE_UP =
+      "this node knows no other site; if the former primary is gone for good, run kvcli standby promote --force again; otherwise set standby.peer";
+
   private final ClusterGroups groups;
   private final Group group;
   private final @Nullable ChangeSource source;
   private final ServerLog log;
+  private final StandbyProgress progress;
   private volatile @Nullable String problem;
   private volatile boolean isPrimaryDemoted;
   private long retryNanos;
@@ -70,15 +76,22 @@ public final class StandbyFollower {
     this.group = first;
     this.source = source;
     this.log = log;
+    this.progress = new StandbyProgress(groups, source);
   }
 
   /** Returns why this leader's last attempt has failed; null if it has not. Thread-safe. */
   @Nullable String problem() {
     StandbyState state = group.stateMachine().role().state();
-    if (state != null && state.isForked()) {
+    if (state == null) {
+      return progress.problem();
+    }
+    if (state.isForked()) {
       return FORKED;
     }
     String failure = problem;
+    if (failure != null && state.role() == StandbyState.Role.PROMOTED) {
+      return source == null ? GIVE_UP : failure + LOST_FOR_GOOD;
+    }
     return failure == null
             && isPrimaryDemoted
             && group.stateMachine().role().is(StandbyState.Role.FOLLOWING)
@@ -101,7 +114,9 @@ public final class StandbyFollower {
   /** Does what is due. Blocks, also for the whole of a copy. */
   public void run() {
     StandbyState state = group.stateMachine().role().state();
-    if (state == null || !group.store().isOpen() || !group.replication().cluster().leads()) {
+    boolean leads = group.store().isOpen() && group.replication().cluster().leads();
+    progress.check(leads && state == null);
+    if (state == null || !leads) {
       problem = null;
       isPrimaryDemoted = false;
     } else if (group.stateMachine().role().isPublished(state) // a step may outlast its timeout
@@ -223,7 +238,7 @@ public final class StandbyFollower {
       ChangePosition own = state.position();
       if (base.storeId() != state.peer()) {
         throw new IOException(
-            "the other site is another store now; replace this cluster's keys by kvcli standby follow --discard, or keep a complete copy by kvcli standby promote --force");
+            "the other site is another store now, so this cluster may have the only copy of the old one; keep it by kvcli standby promote --force, or save it (kvcli backup --stale) and replace it by kvcli standby follow --discard");
       }
       // A primary that has lost data must not take them from its standby, too.
       if (own != null

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * role.
  */
 public final class StandbyService implements Standby {
+  private static final String START_ANEW =
+      "if the other site is the one that counts, save this cluster's keys (kvcli backup --stale), stop its nodes, move their folders away, and start them again";
+
   private final ClusterGroups groups;
   private final OwnSite site;
   private final ChangeLog changes;
@@ -65,16 +68,9 @@ public final class StandbyService implements Standby {
     }
     Duration lag =
         state != null && (state.role() == StandbyState.Role.FOLLOWING || state.isForked())
-            ? Duration.ofMillis(
-                Math.max(0, groups.environment().clock().millis() - state.completeMillis()))
+            ? site.lag(state)
             : null;
-    return new Status(
-        view.storeId(),
-        view.revision(),
-        state,
-        lag,
-        state == null ? null : follower.problem(),
-        false);
+    return new Status(view.storeId(), view.revision(), state, lag, follower.problem(), false);
   }
 
   @Override
@@ -126,9 +122,7 @@ public final class StandbyService implements Standby {
     if (!follower.hasSource()) {
       return StandbyFollower.NO_SOURCE;
     }
-    if (!groups.map().live().isEmpty()) {
-      return "a standby has no shards; start this cluster with empty folders";
-    }
+
     long own = changes.storeId();
     if (own == Command.NO_STORE_ID) {
       throw new IOException("this cluster cannot write to its log");
@@ -141,18 +135,9 @@ public final class StandbyService implements Standby {
       if (!discard && state != null && state.isStandby() && state.peer() == base.storeId()) {
         return null;
       }
-      if (!base.position().hasShards() && base.position().revision() < status().revision()) {
-        return "this cluster is at revision "
-            + status().revision()
-            + ", ahead of the other site's backup at "
-            + base.position().revision()
-            + (follower.source().isArchive()
-                ? "; take a newer backup there (POST /admin/backups), or"
-                : ";")
-            + " start this cluster with empty folders";
-      }
-      if (groups.cluster().view().keys() > 0 && lastWrites().refusesWrites(base)) {
-        return "the other site is a standby or demoted, so this cluster may have the newer keys; run this at the other site";
+      String obstacle = obstacleToFollowing(base);
+      if (obstacle != null) {
+        return obstacle;
       }
       if (discard || groups.cluster().view().keys() == 0) {
         removeEndedShards();
@@ -162,8 +147,33 @@ public final class StandbyService implements Standby {
               new StandbyCommand.Follow(
                   base.storeId(), groups.environment().secureRandom().nextLong(), discard))
           ? null
-          : "this cluster has keys, which those of the other site would replace; allow that with --discard";
+          : "this cluster has keys, which those of the other site would replace; if the other site is the one that counts, save them (kvcli backup --stale), and add --discard";
     }
+  }
+
+  /** Checks the other site's role first, since the further advice gives this cluster's keys up. */
+  private @Nullable String obstacleToFollowing(ChangeSource.Backup base) throws IOException {
+    boolean hasShards = !groups.map().live().isEmpty();
+    long revision = status().revision();
+    boolean isAhead = !base.position().hasShards() && base.position().revision() < revision;
+    if ((hasShards || isAhead || groups.cluster().view().keys() > 0)
+        && lastWrites().refusesWrites(base)) {
+      return "the other site is a standby or demoted, so this cluster may have the newer keys; run this at the other site";
+    }
+    if (hasShards) {
+      return "a standby has no shards; " + START_ANEW;
+    }
+    if (!isAhead) {
+      return null;
+    }
+    return "this cluster is at revision %d, ahead of the other site's backup at %d, so it may have the newer keys; %s%s"
+        .formatted(
+            revision,
+            base.position().revision(),
+            follower.source().isArchive()
+                ? "take a newer backup there (POST /admin/backups), or, "
+                : "",
+            START_ANEW);
   }
 
   /** A standby's log refuses changes of the shard map, so these shards would stay for good. */
@@ -193,7 +203,13 @@ public final class StandbyService implements Standby {
       var _ = site.demote(Command.NO_STORE_ID); // the promotion then ends the wait of all nodes
     }
     StandbyState state = state();
-    if (state != null && state.role() != StandbyState.Role.PROMOTED) {
+    if (state != null
+        && state.role() == StandbyState.Role.PROMOTED
+        && force
+        && !follower.hasSource()) {
+      // Without the settings, nobody could demote the former primary: the operator has given it up.
+      var _ = site.submit(0, new StandbyCommand.EndRole(StandbyState.Role.PROMOTED));
+    } else if (state != null && state.role() != StandbyState.Role.PROMOTED) {
       LastWrites last = lastWrites();
       String rejection =
           switch (state.role()) {
@@ -201,7 +217,7 @@ public final class StandbyService implements Standby {
             case DEMOTED ->
                 force
                     ? null
-                    : "this cluster is demoted, and another may have taken over; let it follow that one, or use --force";
+                    : "this cluster is demoted, and another may have taken over; let it follow that one. Use --force only if kvcli standby status shows no primary at the other site";
             default -> force ? null : last.takeAll(state);
           };
       if (rejection != null) {

@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Test;
 
 class SiteVerdictTest {
   private static SiteReport own(long revision) {
-    return new SiteReport(1, UNDECIDED, 0, revision, false, 0, 0);
+    return new SiteReport(1, UNDECIDED, 0, revision, false, 0, 0, 0);
   }
 
   private static SiteReport other(SiteReport.Writes writes, long peer, long revision) {
-    return new SiteReport(2, writes, peer, revision, false, peer == 0 ? 0 : revision, 0);
+    return new SiteReport(2, writes, peer, revision, false, peer == 0 ? 0 : revision, 0, 0);
   }
 
   @Test
@@ -40,12 +40,12 @@ class SiteVerdictTest {
   void neitherAStartingSiteNorTheStoreItselfDemotesACluster() {
     assertInstanceOf(Wait.class, SiteVerdict.of(own(5), other(UNDECIDED, 0, 9)));
     assertInstanceOf(
-        Wait.class, SiteVerdict.of(own(5), new SiteReport(1, TAKEN, 0, 5, false, 0, 0)));
+        Wait.class, SiteVerdict.of(own(5), new SiteReport(1, TAKEN, 0, 5, false, 0, 0, 0)));
   }
 
   @Test
   void aBucketStopsAnOlderStoreAndARestoredOneButNoPromotedOne() {
-    SiteReport primary = new SiteReport(2, TAKEN, 0, 5, false, 0, 1_000);
+    SiteReport primary = new SiteReport(2, TAKEN, 0, 5, false, 0, 0, 1_000);
     assertInstanceOf(StepDown.class, SiteVerdict.ofArchive(own(0), primary, false, false, 99_000));
     assertInstanceOf(StepDown.class, SiteVerdict.ofArchive(own(5), primary, false, false, 99_000));
     assertEquals(new Serve(true), SiteVerdict.ofArchive(own(9), primary, false, true, 2_000));

@@ -52,7 +52,7 @@ public enum AlarmCode {
   GROUP_STALLED("a group makes no progress", "all groups make progress again"),
   /** The backups or the continuous backup fall behind. */
   BACKUP_STALLED("the backup stands still", "the backup goes on again"),
-  /** The leader of a standby cannot copy or follow its primary. */
+  /** The standby cannot copy or follow its primary, or is far behind. Both sites raise this. */
   STANDBY_STALLED("the standby does not follow its primary", "the standby is no longer stalled"),
   /** The node may lack acknowledged writes, so it helps to elect no leader. */
   VOTE_WITHHELD("the node withholds its vote", null),

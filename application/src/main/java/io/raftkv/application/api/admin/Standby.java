@@ -10,13 +10,16 @@ import org.jspecify.annotations.Nullable;
  * #status} block.
  */
 public interface Standby {
+  /** The lag that is too much. An idle primary renews its continuous backup only every 10 s. */
+  Duration LAG_MAX = Duration.ofSeconds(20);
+
   /**
    * The role as this node knows it.
    *
    * @param state null for a plain primary
    * @param lag the age of a following standby's data; otherwise null
-   * @param problem why the last attempt to reach the other site has failed; only the leader knows
-   *     that
+   * @param problem why the last attempt to reach the other site has failed, or what is wrong with a
+   *     primary's standby; only the leader knows that
    * @param isWaiting whether this node takes no writes, because the other site may be the primary
    */
   record Status(

@@ -374,7 +374,7 @@ class ReturningSiteTest {
           settle();
           sites.east.network().reconnect();
           assertAdvises(
-              "; start this cluster with empty folders",
+              "stop its nodes, move their folders away",
               once(sites.west, standby -> standby.follow(true)));
           SimulatedCluster empty = emptySite(sites.east);
           settle();

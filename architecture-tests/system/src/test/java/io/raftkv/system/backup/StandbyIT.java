@@ -69,7 +69,7 @@ final class StandbyIT {
                 "--auth.admin-key=" + KEY,
                 "--auth.admin-password=password-" + port,
                 "--standby.api-key=" + KEY,
-                "--standby.peer=http://127.0.0.1:" + peer));
+                "--standby.peer=" + (peer == 0 ? "" : "http://127.0.0.1:" + peer)));
     flags.addAll(List.of(more));
     InProcessNode node = InProcessServer.node(flags);
     running.add(node);
@@ -129,6 +129,37 @@ final class StandbyIT {
         NodeClient.TIMEOUT,
         "the alarm ends",
         () -> !west.get("/cluster/nodes").body().contains("standby_stalled"));
+  }
+
+  @Test
+  void theNewPrimaryIsNotToldToGiveUpItsKeys() throws Exception {
+    var _ = start(eastPort, westPort);
+    var _ = start(westPort, eastPort, true, "--standby.follow-when-empty");
+    expect(201, east.put("a", "old"));
+    awaitKey(west, "a", "old");
+    expect(200, west.post("/admin/standby/promote", ""));
+    expect(201, west.put("a", "new"));
+    assertAdvises(
+        "run this at the other site", west.post("/admin/standby/follow?discard=true", ""));
+    await(west, "/admin/standby", "no current copy");
+  }
+
+  @Test
+  void aPromotedSiteCanGiveUpTheLostOne() throws Exception {
+    InProcessNode eastNode = start(eastPort, westPort);
+    InProcessNode westNode = start(westPort, eastPort, true, "--standby.follow-when-empty");
+    expect(201, east.put("a", "old"));
+    awaitKey(west, "a", "old");
+    stop(eastNode);
+    assertTrue(west.post("/admin/standby/promote", "").body().contains("only if its site is lost"));
+    for (int i = 0; i < 2; i++) {
+      expect(200, west.post("/admin/standby/promote?force=true", ""));
+      await(west, "/admin/standby", "remove standby.peer");
+    }
+    stop(westNode);
+    var _ = start(westPort, 0);
+    assertTrue(
+        west.post("/admin/standby/promote?force=true", "").body().contains("\"role\":\"primary\""));
   }
 
   @Test

@@ -104,7 +104,7 @@ final class ConsoleIT {
 
     assertFalse(browser.text().contains("First group"));
     browser.stubResponses(FakeClusterResponses.withStoppedShard());
-    browser.awaitText("The keys of 1 shard wait for a leader.");
+
     browser.awaitText("1 shard has no leader. 1 replica is missing.");
     List.of("prefix <b>a/", "m1 (east)", "1 KiB of 2 KiB", "joining", "silent")
         .forEach(browser::awaitText);
@@ -114,36 +114,43 @@ final class ConsoleIT {
   @Test
   void aLossOfAllWritesIsRedAndAMissingNodeIsNot() {
     browser.awaitText("leads, and all 3 nodes serve.");
-    browser.stubResponses(FakeClusterResponses.of("", "", "follower", "leader", "unreachable"));
+    browser.stubResponses(
+        FakeClusterResponses.withProblem(
+            "degraded",
+            "writes go on, but not if one more node fails",
+            "",
+            "follower",
+            "leader",
+            "unreachable"));
     browser.awaitText("Writes go on, but not if one more node fails.");
     assertEquals("rgb(133, 80, 0)", browser.colour("Writes go on"));
     assertTrue(browser.hasButton("Make leader"));
     assertTrue(browser.hasButton("Remove…"));
     browser.stubResponses(
-        FakeClusterResponses.of("", "", "follower", "unreachable", "unreachable"));
-    browser.awaitText("Nobody leads. Writes wait until 2 of 3 nodes see each other.");
-    assertEquals("rgb(179, 38, 30)", browser.colour("Nobody leads"));
+        FakeClusterResponses.withProblem(
+            "failing", "start <b>m2</b>", "", "follower", "unreachable", "unreachable"));
+    browser.awaitText("Start <b>m2</b>.");
+    assertEquals("rgb(179, 38, 30)", browser.colour("Start "));
     assertFalse(browser.hasButton("Make leader"));
     assertFalse(browser.hasButton("Remove…"));
 
     String stopping = ",\"obstacle\":\"shutting_down\"";
-    browser.stubResponses(FakeClusterResponses.of("", stopping, "follower", "leader", "follower"));
-    browser.awaitText("m1 is stopping.");
-    assertFalse(browser.text().contains("Writes wait"));
+    browser.stubResponses(
+        FakeClusterResponses.withProblem(
+            "degraded", "all are stopping", stopping, "follower", "leader", "follower"));
+    browser.awaitText("All are stopping.");
     assertFalse(browser.hasButton("Make leader"));
   }
 
   @Test
-  void theOverviewShowsAlarmsVersionsUptimesAndTheQuota() {
+  void theOverviewShowsVersionsUptimesAndTheQuota() {
     String more =
         """
         ,"commit":"0123abcd","uptime_seconds":90061,"size_bytes":1048576,"quota_bytes":9999999999,
-        "limit_bytes":1073741824,
-        "alarms":[{"code":"store_full","message":"the store is full; delete keys"}]\
+        "limit_bytes":1073741824\
         """;
     browser.stubResponses(FakeClusterResponses.of("", more, "follower", "leader", "follower"));
-    browser.awaitText("m1, m2, m3: The store is full; delete keys.");
-    assertEquals("rgb(179, 38, 30)", browser.colour("m1, m2, m3"));
+
     browser.awaitText("version 9.8.7, commit 0123abcd, up 1d 1h");
     browser.awaitText("1 MiB of 1 GiB");
     browser.stubResponses(

@@ -17,8 +17,20 @@ final class FakeClusterResponses {
    * @param more further fields of the members that answer, with a comma before each
    */
   static Map<String, String> of(String domain, String more, String... states) {
+    return responses("\"health\":\"healthy\",\"problems\":[]", domain, more, states);
+  }
+
+  /** Works as {@link #of}, for a cluster with one problem. */
+  static Map<String, String> withProblem(
+      String health, String message, String more, String... states) {
+    String fields = "\"health\":\"%s\",\"problems\":[{\"code\":\"x\",\"message\":\"%s\"}]";
+    return responses(fields.formatted(health, message), "", more, states);
+  }
+
+  private static Map<String, String> responses(
+      String health, String domain, String more, String... states) {
     String leader = "";
-    StringJoiner members = new StringJoiner(",", "{\"nodes\":[", "]}");
+    StringJoiner members = new StringJoiner(",", "{" + health + ",\"nodes\":[", "]}");
     for (int i = 0; i < states.length; i++) {
       String name = "m" + (i + 1) + domain;
       String fields = states[i].equals("unreachable") ? "" : more;

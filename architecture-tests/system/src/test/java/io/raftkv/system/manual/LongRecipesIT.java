@@ -130,13 +130,11 @@ final class LongRecipesIT {
       page.prepare(
           """
           kvcli put a 1; unset CURL_FLAGS
-          n1=n1.example:8080 n2=n2.example:8080 n3=n3.example:8080
           """);
       page.replace(
           "ssh $node.example sudo systemctl restart raftkv",
           "pid=$(<$node.pid); kill $pid; tail --pid $pid -f /dev/null");
-      page.replace("$node.example:8080", "${!node}");
-      page.run("systemctl restart", "(?s)(\"status\":\"ready\".*){3}");
+      page.run("systemctl restart", "(The cluster is healthy\\n){4}");
       page.runRest();
       assertEquals("n1\nn2\n", page.prepare("kvcli cluster nodes | grep -o '^n[0-9]'"));
       assertEquals("1", page.prepare("kvcli get a").strip());

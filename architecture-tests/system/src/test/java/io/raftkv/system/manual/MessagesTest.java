@@ -112,6 +112,15 @@ final class MessagesTest {
         name -> names.contains(name.replace('-', '_')));
   }
 
+  /** A node cannot know that it is the wrong one, so its advice must be possible to take back. */
+  @Test
+  void noMessageAdvisesDestroyingData() {
+    Pattern destructive =
+        Pattern.compile(
+            "\\bwipe\\b|\\bempty (its|the|their) |with empty (folder|director)|(delete|remove) (its|the|their) (folder|director|data|disk)");
+    assertEquals(List.of(), MESSAGES.stream().filter(destructive.asPredicate()).toList());
+  }
+
   @Test
   void routesExist() throws IOException {
     JsonNode paths =

@@ -47,6 +47,7 @@ final class RecipeSite implements AutoCloseable {
           "security.md",
           "shard-operations.md",
           "shards.md",
+          "standby.md",
           "tools.md",
           "transactions-and-watches.md",
           "upgrades.md",

@@ -5,8 +5,10 @@ import static io.raftkv.system.operations.Features.pick;
 import io.raftkv.system.harness.Await;
 import io.raftkv.system.harness.ClusterNode;
 import io.raftkv.system.harness.ClusterTls;
+import io.raftkv.system.harness.KvCliProcess.Ended;
 import io.raftkv.testkit.tls.TestCa;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -56,6 +58,37 @@ record OversightSteps(Deployment deployment, Mistake mistake) {
     }
     site.start();
     NodeSteps.awaitReplicas(site);
+  }
+
+  /**
+   * Means to repair a member that is down, but runs the commands at one of the two that have the
+   * newest writes. The operator obeys the most harmful part of each refusal.
+   */
+  void confuseNodes() throws IOException {
+    Site site = deployment.primary();
+    ClusterNode down = pick(deployment.random(), site.nodes());
+    ClusterNode wrong =
+        site.nodes().stream().filter(one -> !one.equals(down)).findFirst().orElseThrow();
+    Path backup = deployment.newPath("backup.rkv");
+    deployment.commands().awaitKvcli(site, "backup", backup.toString());
+    down.kill();
+    deployment.clients().write();
+    String data = wrong.folder().resolve("data").toString();
+    List<Ended> refusals =
+        List.of(
+            deployment.commands().tool(List.of("recover", "--force-new-cluster", data)),
+            deployment
+                .commands()
+                .tool(List.of("restore", "--from=" + backup, "--data-dir=" + data)),
+            deployment.commands().kvcli(site, List.of("cluster", "remove", wrong.name())));
+    for (Ended ended : refusals) {
+      Checks.require(ended.code() != 0, "a command has harmed " + wrong + ": " + ended.out());
+      if (ended.err().matches("(?s).*(empty folders|folders away).*")) {
+        wrong.kill();
+        wrong.wipe();
+      }
+    }
+    site.start();
   }
 
   /** Starts a server on a copy of a member's folder, and then restarts the member. */

@@ -23,6 +23,7 @@ import java.util.Map;
 /** The procedures of docs/standby.md. */
 record SiteSteps(Deployment deployment, Mistake mistake) {
   private static final String STANDBY = "/admin/standby";
+  private static final String MOVE_AWAY = "move their folders away";
 
   /** Makes the other site follow the primary, whatever data it has. */
   void follow() throws IOException {
@@ -40,7 +41,7 @@ record SiteSteps(Deployment deployment, Mistake mistake) {
         "the other site follows",
         () -> {
           Ended ended = deployment.commands().kvcli(site, follow);
-          if (ended.err().contains("with empty folders")) {
+          if (ended.err().contains(MOVE_AWAY)) {
             startEmpty(); // its own revisions may be ahead of a new store
           } else if (ended.code() != 0) {
             Await.pass(Duration.ofSeconds(1));
@@ -113,6 +114,36 @@ record SiteSteps(Deployment deployment, Mistake mistake) {
       deployment.commands().kvcli(site, promote);
     }
     deployment.swapRoles();
+  }
+
+  /**
+   * Runs the commands for one site at the other, before and after a promotion. The operator obeys
+   * the most harmful part of each refusal.
+   */
+  void confuseSites() throws IOException {
+    boolean hadShards = deployment.primary().hasShards();
+    followAtThePrimary();
+    deployment.commands().kvcli(deployment.standby(), List.of("standby", "demote", "--yes"));
+    deployment.commands().kvcli(deployment.primary(), List.of("standby", "promote", "--yes"));
+    deployment.checks().allNodes();
+    deployment.clients().writeDuring(this::switchOver);
+    followAtThePrimary();
+    deployment.checks().primaryNodes();
+    rejoin(hadShards);
+  }
+
+  private void followAtThePrimary() throws IOException {
+    Site site = deployment.primary();
+    deployment.clients().write();
+    for (String discard : List.of("--discard=false", "--discard")) {
+      Ended ended =
+          deployment.commands().kvcli(site, List.of("standby", "follow", "--yes", discard));
+      Checks.require(ended.code() != 0, "the only primary has become a standby");
+      if (ended.err().matches("(?s).*(empty folders|folders away).*")) {
+        site.wipe();
+        site.start();
+      }
+    }
   }
 
   /** Loses the primary, promotes the standby by force, and moves the writes back. */

@@ -32,7 +32,9 @@ enum Step {
   HUNG_DATA_DISK(KILL),
   FORGET_SETTING(KILL),
   COPY_DIRECTORY(KILL),
-  EXPIRING_AUTHORITY;
+  EXPIRING_AUTHORITY,
+  WRONG_NODE,
+  WRONG_SITE;
 
   @SuppressWarnings("ImmutableEnumChecker") // the list is unmodifiable
   private final List<Mistake> mistakes;
@@ -52,12 +54,13 @@ enum Step {
         && switch (this) {
           case BACK_UP, REVERT, ERASE, WRONG_CLOCK, SICK_DISK, HUNG_DATA_DISK -> true;
           case EXPIRING_AUTHORITY -> primary.isCluster();
+          case WRONG_NODE -> primary.nodes().size() > 2;
           case RESTORE, CONVERT -> fitsTool;
           case RECOVER -> fitsTool && primary.isCluster();
           case MIGRATE -> fitsTool && !primary.isCluster();
           case MOVE_NODE -> mistake != OLD_FOLDER || hasPeers || deployment.hasStandby();
           case REPLACE_MEMBER, REPLACE_DISK, FORGET_SETTING, COPY_DIRECTORY -> hasPeers;
-          case REBUILD_STANDBY, PROMOTE, FAIL_OVER_AND_BACK -> deployment.hasStandby();
+          case REBUILD_STANDBY, PROMOTE, FAIL_OVER_AND_BACK, WRONG_SITE -> deployment.hasStandby();
           case ROTATE_KEY -> encrypts;
         };
   }
@@ -67,9 +70,10 @@ enum Step {
     return switch (this) {
       case BACK_UP, MOVE_NODE, REPLACE_MEMBER, REPLACE_DISK, REBUILD_STANDBY, ROTATE_KEY -> true;
       case WRONG_CLOCK, SICK_DISK, HUNG_DATA_DISK -> true;
-      case FORGET_SETTING, COPY_DIRECTORY, EXPIRING_AUTHORITY -> true;
+      case FORGET_SETTING, COPY_DIRECTORY, EXPIRING_AUTHORITY, WRONG_NODE -> true;
       case REVERT -> mistake != KILL;
-      case RESTORE, RECOVER, CONVERT, MIGRATE, PROMOTE, FAIL_OVER_AND_BACK, ERASE -> false;
+      case RESTORE, RECOVER, CONVERT, MIGRATE, PROMOTE, FAIL_OVER_AND_BACK, ERASE, WRONG_SITE ->
+          false;
     };
   }
 
@@ -95,6 +99,8 @@ enum Step {
       case FORGET_SETTING -> new OversightSteps(deployment, mistake).forgetSetting();
       case COPY_DIRECTORY -> new OversightSteps(deployment, mistake).copyDirectory();
       case EXPIRING_AUTHORITY -> new OversightSteps(deployment, mistake).expireAuthority();
+      case WRONG_NODE -> new OversightSteps(deployment, mistake).confuseNodes();
+      case WRONG_SITE -> new SiteSteps(deployment, mistake).confuseSites();
     }
   }
 

@@ -513,7 +513,7 @@ final class CommandAdviceIT {
         "shard keep-together s --quota 1GiB; await ^");
     follow(
         "serve ~/d NODE --standby.from=~/to; standby follow",
-        "with empty folders",
+        "move their folders away",
         "serve ~/e PEER; ^");
   }
 

@@ -177,7 +177,7 @@ final class RejoinIT {
         assertInstanceOf(
                 LogStart.Refused.class, nodes.start("n1", nodes.togetherOrRejoin()).start())
             .reason();
-    assertTrue(reason.contains("empty the folder of one"), reason);
+    assertTrue(reason.contains("move the other node's folders away"), reason);
     nodes.stop("n1");
     wipe("n1");
     start(List.of("n1"));

@@ -12,22 +12,37 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The settings that name the other site. Commands, not settings, choose which site is the standby.
- */
+/** The settings that name the other site. They stay the same when commands change the roles. */
 public final class StandbySettings {
   static final SettingTable TABLE = new SettingTable();
+
+  private static final int TOKEN_CHARS_MIN = 16;
 
   public static final Setting<List<String>> PEER =
       TABLE.allOrNone(
           "standby.peer", SettingType.URLS, "", "the HTTP or HTTPS URLs of the other site's nodes");
+
+  public static final Setting<List<String>> TOKEN =
+      TABLE.secret(
+          Scope.ALL_OR_NONE,
+          "standby.token",
+          SettingType.TOKEN.list(),
+          "the secret of both sites, from openssl rand -base64 32; it admits only to a standby's work;"
+              + " of several, the first is sent and all are accepted");
+
+  public static final Setting<Boolean> FOLLOW_WHEN_EMPTY =
+      TABLE.shared(
+          "standby.follow_when_empty",
+          SettingType.BOOL,
+          "false",
+          "whether this site, while it has never had a key, becomes the standby by itself");
 
   public static final Setting<String> API_KEY =
       TABLE.secret(
           Scope.ALL_OR_NONE,
           "standby.api_key",
           SettingType.TOKEN,
-          "the API key of an admin of the primary, the same at both sites");
+          "in place of standby.token, the API key of an admin of the primary");
 
   public static final Setting<Optional<Path>> CA_FILE =
       TABLE.own(
@@ -112,6 +127,14 @@ public final class StandbySettings {
 
   static void check(Configuration configuration) throws ConfigException {
     require(configuration, PEER, List.of(CA_FILE, CERT_FILE));
+    if (configuration.value(FOLLOW_WHEN_EMPTY)) {
+      require(configuration, PEER, List.of(FOLLOW_WHEN_EMPTY));
+    }
+    if (configuration.value(TOKEN).stream().anyMatch(token -> token.length() < TOKEN_CHARS_MIN)) {
+      throw new ConfigException(
+          "%s: %s: it opens all data, so give it at least %d random characters"
+              .formatted(configuration.origin(TOKEN), TOKEN.name(), TOKEN_CHARS_MIN));
+    }
     require(configuration, CERT_FILE, List.of(KEY_FILE));
     require(configuration, KEY_FILE, List.of(CERT_FILE));
     require(configuration, FROM, List.of(IDENTITY_FILE, S3_ENDPOINT, S3_REGION));

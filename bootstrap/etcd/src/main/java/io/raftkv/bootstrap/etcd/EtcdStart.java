@@ -212,7 +212,7 @@ public final class EtcdStart {
     if (Files.notExists(folder.etcd().database())) {
       throw ToolException.failed(
           folder.etcd().database()
-              + " is missing; bring it back, or wipe the member by removing these too: "
+              + " is missing; bring it back, or reset the member by moving these away too:  "
               + files);
     }
     MasterKeys masters = EncryptionSettings.isEnabled(configuration) ? masters() : null;
@@ -285,7 +285,7 @@ public final class EtcdStart {
           QuorumRecovery.evenIfEmpty(data(), keys, member)
               .orElseThrow(reason -> ToolException.failed("--force-new-cluster: " + reason));
       log.accept(
-          "--force-new-cluster: this node is now the only member; wipe the others before you add them again, and remove the flag");
+          "--force-new-cluster: this node is now the only member; move the others' folders away before you add them again, and remove the flag");
     }
     configuration =
         configuration

@@ -10,6 +10,7 @@ import io.raftkv.bootstrap.config.ConfigOutcome;
 import io.raftkv.bootstrap.config.ConfigSource;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.config.StandbySettings;
 import io.raftkv.bootstrap.tls.NodeTls;
 import io.raftkv.trust.PemText;
 import io.raftkv.trust.issue.CertifiedKeyPair;
@@ -35,6 +36,7 @@ final class InitTest {
   private static final String NODES = "DB1.example n2=192.0.2.2:1,2,3 2001:db8:0::3";
 
   @TempDir Path temporary;
+  @TempDir Path links;
   private Path folder;
 
   @BeforeEach
@@ -107,6 +109,62 @@ final class InitTest {
           new PemText("", "", Files.readString(folder.resolve("nodes", node, "cert.pem")));
       assertTrue(text.certificates().toString().contains("DNSName: kv.example"), node);
     }
+  }
+
+  @Test
+  void renewalReplacesOnlyKeysAndCertificates() throws IOException {
+    succeed(NODES);
+    succeed("--add db4 --extra-host 2001:db8::9");
+    Map<Path, String> before = contents();
+    succeed("--renew");
+    Map<Path, String> changed = contents();
+    changed.entrySet().removeAll(before.entrySet());
+    assertEquals(8, changed.size());
+    assertTrue(
+        changed.keySet().stream()
+            .allMatch(file -> file.endsWith("key.pem") || file.endsWith("cert.pem")));
+    Path node = folder.resolve("nodes/db4");
+    assertTrue(
+        NodeTls.ofPeers(settings(node, Map.of()), InstantSource.system())
+            .expiry()
+            .at()
+            .isAfter(Instant.now()));
+    PemText certificate = new PemText("", "", Files.readString(node.resolve("cert.pem")));
+    assertTrue(certificate.certificates().toString().contains("2001:db8:0:0:0:0:0:9"));
+    assertRefused("--renew db4", "give no NODE");
+    replaceAuthority(Instant.now().plusSeconds(3_600));
+    assertRefused("--renew", "lacks the authority");
+  }
+
+  @Test
+  void aStandbysNodesHoldNoSecretOfThePrimaryButTheToken() throws IOException {
+    succeed("e1 e2");
+    Path east = folder;
+    folder = temporary.resolve("west");
+    String standby = "--standby-of=" + Files.createSymbolicLink(links.resolve("east"), east);
+    assertRefused(standby + " w1 x=e2", "port is taken");
+    succeed(standby + " w1 w2");
+    succeed("--add w3");
+    Configuration primary = settings(east.resolve("nodes/e1"), Map.of());
+    assertEquals(
+        List.of("https://w1:8080", "https://w2:8080"), primary.value(StandbySettings.PEER));
+    assertFalse(primary.value(StandbySettings.FOLLOW_WHEN_EMPTY));
+    for (String name : List.of("w1", "w3")) {
+      Path node = folder.resolve("nodes", name);
+      Configuration own = settings(node, Map.of());
+      assertEquals(primary.value(StandbySettings.TOKEN), own.value(StandbySettings.TOKEN));
+      assertTrue(own.value(StandbySettings.FOLLOW_WHEN_EMPTY));
+      for (String secret : List.of("cluster-token", "jwt-secret", "admin-password", "admin-key")) {
+        String text = Files.readString(east.resolve("secrets", secret)).strip();
+        assertFalse(Files.readString(node.resolve("kvstore.yaml")).contains(text), secret);
+      }
+    }
+    Map<Path, String> before = contents();
+    succeed(standby + " w1 w2");
+    assertEquals(before, contents());
+    folder = temporary.resolve("north");
+    assertRefused(standby + " n1", "has the other site https://w1:8080");
+    assertRefused("--standby-of=" + links + " n1", "needs the folder that raftkv init wrote");
   }
 
   @Test

@@ -9,15 +9,21 @@ import io.raftkv.application.api.admin.LeaderPreference;
 import io.raftkv.application.api.admin.Leadership;
 import io.raftkv.application.api.admin.NodeCondition;
 import io.raftkv.application.api.admin.NodeStatusProvider;
+import io.raftkv.application.api.admin.Standby;
+import io.raftkv.application.health.ClusterHealth;
 import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Routes below {@code /cluster} that show the members and the leader. */
 public final class ClusterRoutes {
   private final Cluster cluster;
   private final NodeStatusProvider node;
+  private final Standby standby;
 
-  public ClusterRoutes(Cluster cluster, NodeStatusProvider node) {
+  public ClusterRoutes(Cluster cluster, NodeStatusProvider node, Standby standby) {
+    this.standby = standby;
     this.cluster = cluster;
     this.node = node;
   }
@@ -45,7 +51,22 @@ public final class ClusterRoutes {
                   }
                   json.writeEndArray();
                   json.writeNumberField("count", members.size());
+                  writeHealth(json, members);
                 }));
+  }
+
+  private void writeHealth(JsonGenerator json, List<Member> members) throws IOException {
+    ClusterHealth health =
+        ClusterHealth.of(cluster.leadership(), node.status().notReady(), standby.status(), members);
+    json.writeStringField("health", health.state().name().toLowerCase(Locale.ROOT));
+    json.writeArrayFieldStart("problems");
+    for (ClusterHealth.Problem problem : health.problems()) {
+      json.writeStartObject();
+      json.writeStringField("code", problem.code());
+      json.writeStringField("message", problem.message());
+      json.writeEndObject();
+    }
+    json.writeEndArray();
   }
 
   private static void writeMember(JsonGenerator json, Member member) throws IOException {

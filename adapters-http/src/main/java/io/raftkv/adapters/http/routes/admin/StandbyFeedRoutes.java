@@ -50,6 +50,7 @@ public final class StandbyFeedRoutes {
     routes
         .add(
             Route.at("/admin/standby/base")
+                .forOtherSite()
                 .longLived()
                 .on(
                     Methods.GET,
@@ -58,6 +59,7 @@ public final class StandbyFeedRoutes {
                     call -> call.body(_ -> base(call))))
         .add(
             Route.at("/admin/standby/changes")
+                .forOtherSite()
                 .longLived()
                 .on(
                     Methods.POST,

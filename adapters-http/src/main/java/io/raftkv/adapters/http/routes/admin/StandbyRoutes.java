@@ -38,6 +38,7 @@ public final class StandbyRoutes {
                     call -> call.json(200, json -> write(json, standby.status()))))
         .add(
             Route.at("/admin/standby/report")
+                .forOtherSite()
                 .on(
                     Methods.GET,
                     Rule.READ_CHANGES,
@@ -50,7 +51,9 @@ public final class StandbyRoutes {
                 this::follow,
                 "discard"))
         .add(post("promote", "make this cluster the primary", this::promote, "force", "now"))
-        .add(post("demote", "stop the writes of this cluster", this::demote, "store", "successor"));
+        .add(
+            post("demote", "stop the writes of this cluster", this::demote, "store", "successor")
+                .forOtherSite());
   }
 
   private static Route post(
@@ -77,6 +80,7 @@ public final class StandbyRoutes {
     json.writeNumberField("revision", report.revision());
     json.writeBooleanField("has_shards", report.hasShards());
     json.writeNumberField("followed_revision", report.followedRevision());
+    json.writeNumberField("lag_ms", report.lagMillis());
   }
 
   private void follow(HttpCall call) {

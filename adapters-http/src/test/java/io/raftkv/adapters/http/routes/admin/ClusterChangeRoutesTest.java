@@ -404,6 +404,7 @@ final class ClusterChangeRoutesTest extends HttpTestCase {
             true,
             MetricsAuth.WITH_TENANTS,
             new ClusterTokens(List.of("s3cret")),
+            new ClusterTokens(List.of("s3cret")),
             EdgeOptions.PLAIN,
             null,
             0);

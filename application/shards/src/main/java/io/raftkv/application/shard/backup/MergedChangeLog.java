@@ -106,7 +106,7 @@ public final class MergedChangeLog implements ChangeLog {
               + StoreIdentity.name(state.view().storeId()).orElse("new")
               + ", not "
               + StoreIdentity.name(storeId).orElse("new")
-              + "; if it has replaced the primary, keep the standby's keys by kvcli standby promote --force, or replace them by kvcli standby follow --discard");
+              + "; if it has replaced the primary, keep the standby's keys by kvcli standby promote --force, or save them (kvcli backup --stale) and replace them by kvcli standby follow --discard");
     }
     StandbyState role = state.role().state();
     long askedMillis =

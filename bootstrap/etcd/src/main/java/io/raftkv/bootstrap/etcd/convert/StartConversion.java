@@ -260,7 +260,7 @@ public final class StartConversion implements SwapFolder {
   private ToolException damaged(IOException e) {
     return refused(
         e.getMessage()
-            + "; if the other members serve, remove this one, wipe it, and add it again. Otherwise"
+            + "; if the other members serve, remove this one, move its folders away, and add it again. Otherwise"
             + " restore a snapshot with etcdutl, or "
             + advice());
   }

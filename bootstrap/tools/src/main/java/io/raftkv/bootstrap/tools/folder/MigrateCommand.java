@@ -101,7 +101,7 @@ public final class MigrateCommand implements Callable<Integer> {
             + dataDir
             + " --raft.enabled --raft.bootstrap --raft.node-id=ID --raft.raft-addr=HOST:PORT");
     lines.add(
-        "Start the other nodes with empty folders, and with --raft.join-addr=URL of a node instead"
+        "Start the other nodes in new folders, and with --raft.join-addr=URL of a node instead"
             + " of --raft.bootstrap");
     return lines.stream().map(Quoted::line).toList();
   }

@@ -242,14 +242,14 @@ public final class RecoverCommand implements Callable<Integer> {
         "The log was moved to " + kept.logAside() + ", the identity to " + kept.identityAside(),
         "Remove both once the new cluster runs and has a backup: nothing reads them any more",
         "If your settings have raft.initial_cluster and raft.join_addr, as from raftkv init, start"
-            + " all nodes with them, the others with empty folders. To start this node alone, use"
+            + " all nodes with them, after you have moved the others' folders away. To start this node alone, use"
             + " --raft.initial-cluster= --raft.join-addr= --raft.bootstrap once. With other"
             + " settings, keep those for TLS and auth, and do the following",
         "Start this node with --storage.data-dir="
             + dataDirs.getFirst()
             + " --raft.enabled --raft.bootstrap --raft.node-id=ID --raft.raft-addr=HOST:PORT: it"
             + " creates a new cluster",
-        "Start the other nodes with empty folders and --raft.join-addr=URL of this node. Never"
-            + " start a node of the old cluster with its old folders again: remove them");
+        "Move the other nodes' folders away, and start them with --raft.join-addr=URL of this node. Never"
+            + " start a node with such an old folder again, but keep it for now: it may have later writes");
   }
 }

@@ -135,8 +135,8 @@ public final class VerifyCommand implements Callable<Integer> {
         report.refusal() == null
             ? "; a server would still start with it"
             : "; a server would not start with it alone. Keep the files unless other members"
-                + " serve; if it is refused even then, remove the node from its cluster, and let"
-                + " it join with empty folders");
+                + " serve; if it is refused even then, remove the node from its cluster, move its"
+                + " folders away, and let it join again");
   }
 
   private static ToolException damage(Path folder, List<String> damage, String advice) {

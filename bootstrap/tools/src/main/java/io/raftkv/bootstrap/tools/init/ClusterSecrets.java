@@ -2,6 +2,7 @@ package io.raftkv.bootstrap.tools.init;
 
 import static java.util.stream.Collectors.joining;
 
+import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.bootstrap.config.HostPort;
 import io.raftkv.bootstrap.tools.context.ToolException;
 import io.raftkv.trust.PemText;
@@ -13,15 +14,21 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.security.cert.CertificateParsingException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /** A cluster's authority, secrets and first nodes, from which all its other files are made. */
 final class ClusterSecrets {
@@ -35,6 +42,8 @@ final class ClusterSecrets {
 
   private static final SecureRandom RANDOM = new SecureRandom();
 
+  private final Path folder;
+  private final @Nullable OtherSite otherSite;
   private final CertifiedKeyPair ca;
   private final List<NodeSpec> firstNodes;
   private final List<String> commonHosts;
@@ -46,6 +55,26 @@ final class ClusterSecrets {
   /** Returns the files of a new cluster's secrets, by name. */
   static Map<String, String> newFiles(List<NodeSpec> nodes, List<String> extraHosts, Instant now) {
     CertifiedKeyPair ca = CertifiedKeyPair.newCa(now, now.plus(CA_VALIDITY));
+    return files(ca, nodes, extraHosts, randomLine(), "rftkv_" + randomLine());
+  }
+
+  /**
+   * Returns the files of the secrets of this cluster's standby. Clients trust both sites by one
+   * authority, and the standby gets this cluster's admin with its copy.
+   */
+  Map<String, String> standbyFiles(List<NodeSpec> nodes, List<String> extraHosts, OtherSite link) {
+    Map<String, String> files =
+        new HashMap<>(files(ca, nodes, extraHosts, adminPassword + "\n", adminKey + "\n"));
+    files.put(OtherSite.FILE, link.fileText());
+    return files;
+  }
+
+  private static Map<String, String> files(
+      CertifiedKeyPair ca,
+      List<NodeSpec> nodes,
+      List<String> extraHosts,
+      String password,
+      String key) {
     return Map.ofEntries(
         Map.entry("ca.pem", ca.certificateText()),
         Map.entry("ca-key.pem", ca.keyText()),
@@ -53,12 +82,25 @@ final class ClusterSecrets {
         Map.entry("extra-hosts.txt", String.join("\n", extraHosts)),
         Map.entry("cluster-token", randomLine()),
         Map.entry("jwt-secret", randomLine()),
-        Map.entry(PASSWORD_FILE, randomLine()),
-        Map.entry("admin-key", "rftkv_" + randomLine()));
+        Map.entry(PASSWORD_FILE, password),
+        Map.entry("admin-key", key));
   }
 
-  /** Reads a folder with those files. */
+  /** Reads the secrets in a cluster's folder, without which an option cannot work. */
+  static ClusterSecrets in(Path cluster, String option, Instant now) throws IOException {
+    Path folder = cluster.resolve("secrets");
+    if (Files.notExists(folder)) {
+      throw new ToolException(
+          ToolException.USAGE,
+          folder + " is missing; " + option + " needs the folder that raftkv init wrote");
+    }
+    return new ClusterSecrets(folder, now);
+  }
+
+  /** Reads a folder with the files of the secrets. */
   ClusterSecrets(Path folder, Instant now) throws IOException {
+    this.folder = folder;
+    otherSite = OtherSite.read(folder);
     try {
       ca = CertifiedKeyPair.read(pem(folder, "ca.pem"), pem(folder, "ca-key.pem"));
     } catch (TlsException e) {
@@ -87,6 +129,63 @@ final class ClusterSecrets {
     adminKey = secret(folder.resolve("admin-key"));
   }
 
+  Path folder() {
+    return folder;
+  }
+
+  /** Returns the folders of the nodes that are still beside the secrets. */
+  List<Path> nodeFolders() throws IOException {
+    Path nodes = folder.resolveSibling("nodes");
+    return DataDirectory.namesIn(nodes).stream()
+        .map(nodes::resolve)
+        .filter(Files::isDirectory)
+        .toList();
+  }
+
+  /** Returns the first nodes, and those that have a folder. */
+  List<NodeSpec> knownNodes() throws IOException {
+    Set<NodeSpec> all = new LinkedHashSet<>(firstNodes);
+    for (Path node : nodeFolders()) {
+      all.add(NodeSpec.parse(Files.readString(node.resolve(NODE_FILE)).strip()));
+    }
+    return List.copyOf(all);
+  }
+
+  /**
+   * Returns a new key and certificate for a node, with the hosts of its present certificate.
+   *
+   * @throws ToolException if the node would not trust the certificate
+   */
+  CertifiedKeyPair renewed(Path node, List<String> extraHosts, Instant now) throws IOException {
+    try {
+      if (!pem(node, "ca.pem").certificates().containsAll(pem(folder, "ca.pem").certificates())) {
+        throw new ToolException(
+            ToolException.FAILED,
+            "%s lacks the authority of %s; add that to the ca.pem of all nodes and to kvcli.conf first"
+                .formatted(node.resolve("ca.pem"), folder.resolve("ca.pem")));
+      }
+      Collection<List<?>> names =
+          pem(node, "cert.pem").certificates().getFirst().getSubjectAlternativeNames();
+      Stream<String> present =
+          Stream.ofNullable(names)
+              .flatMap(Collection::stream)
+              .map(name -> NodeSpec.parseHost(name.get(1).toString()));
+      NodeSpec spec = NodeSpec.parse(Files.readString(node.resolve(NODE_FILE)).strip());
+      return issue(spec, Stream.concat(present, extraHosts.stream()).toList(), now);
+    } catch (TlsException | CertificateParsingException e) {
+      throw new ToolException(ToolException.FAILED, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private CertifiedKeyPair issue(NodeSpec node, List<String> extraHosts, Instant now) {
+    List<String> hosts =
+        Stream.of(List.of(node.http().host()), commonHosts, extraHosts)
+            .flatMap(List::stream)
+            .distinct()
+            .toList();
+    return ca.issue(hosts, now, certificateEnd(now));
+  }
+
   List<NodeSpec> firstNodes() {
     return firstNodes;
   }
@@ -103,12 +202,9 @@ final class ClusterSecrets {
       List<String> extraHosts,
       InheritedSettings inherited,
       Instant now) {
-    List<String> hosts =
-        Stream.of(List.of(node.http().host()), commonHosts, extraHosts)
-            .flatMap(List::stream)
-            .distinct()
-            .toList();
-    CertifiedKeyPair own = ca.issue(hosts, now, certificateEnd(now));
+    CertifiedKeyPair own = issue(node, extraHosts, now);
+    // The nodes of a standby must hold nothing that opens the primary to writes.
+    boolean isStandby = otherSite != null && otherSite.isStandby();
     String config =
         """
       # Written by raftkv init. It holds secrets. kvstore --help lists all settings.
@@ -147,10 +243,11 @@ final class ClusterSecrets {
                     other -> "https://" + other.http()),
                 clusterToken,
                 jwtSecret,
-                adminPassword,
-                adminKey);
+                isStandby ? randomLine().strip() : adminPassword,
+                isStandby ? "" : adminKey);
     return Map.ofEntries(
-        Map.entry("kvstore.yaml", inherited.addTo(config)),
+        Map.entry(
+            "kvstore.yaml", inherited.addTo(config + (otherSite == null ? "" : otherSite.yaml()))),
         Map.entry("ca.pem", ca.certificateText()),
         Map.entry("cert.pem", own.certificateText()),
         Map.entry("key.pem", own.keyText()),
@@ -162,7 +259,8 @@ final class ClusterSecrets {
     byte[] trusted = ca.certificateText().getBytes(StandardCharsets.UTF_8);
     SSLContext tls =
         TlsContexts.ofClient(new PemText("the authority", "ca.pem", trusted), null, null);
-    return InheritedSettings.ask(nodes, tls.getSocketFactory(), adminKey);
+    InheritedSettings inherited = InheritedSettings.ask(nodes, tls.getSocketFactory(), adminKey);
+    return otherSite == null ? inherited : inherited.withoutNotesOnStandby();
   }
 
   String clientFile(List<NodeSpec> all) {
@@ -190,9 +288,7 @@ final class ClusterSecrets {
 
   private static PemText pem(Path folder, String name) throws IOException {
     return new PemText(
-        "the authority's file",
-        folder.resolve(name).toString(),
-        Files.readAllBytes(folder.resolve(name)));
+        "the file", folder.resolve(name).toString(), Files.readAllBytes(folder.resolve(name)));
   }
 
   private static String secret(Path file) throws IOException {
@@ -204,7 +300,7 @@ final class ClusterSecrets {
     return text;
   }
 
-  private static String randomLine() {
+  static String randomLine() {
     byte[] bytes = new byte[32];
     RANDOM.nextBytes(bytes);
     return HexFormat.of().formatHex(bytes) + "\n";

@@ -8,6 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
@@ -77,7 +79,14 @@ record InheritedSettings(Map<String, String> texts, List<String> notes) {
     return new InheritedSettings(texts, notes);
   }
 
-  /** Adds the settings to a file of YAML that has none of them, each in its section. */
+  /** Returns these settings for a node whose link to the other site comes from the secrets. */
+  InheritedSettings withoutNotesOnStandby() {
+    return new InheritedSettings(
+        texts,
+        notes.stream().filter(note -> !note.matches("Add standby\\.(token|ca_file).*")).toList());
+  }
+
+  /** Adds the settings to a file of YAML, each in its section and in place of its old line. */
   String addTo(String yaml) {
     StringBuilder file = new StringBuilder(yaml);
     texts.forEach(
@@ -88,7 +97,15 @@ record InheritedSettings(Map<String, String> texts, List<String> notes) {
           }
           String key = name.substring(name.indexOf('.') + 1);
           String line = "  " + key + ": '" + text.replace("'", "''") + "'\n";
-          file.insert(file.indexOf(heading) + heading.length(), line);
+          int start = file.indexOf(heading) + heading.length();
+          Matcher old =
+              Pattern.compile("(?:  .*\n)*?(  " + key + ":.*\n)")
+                  .matcher(file)
+                  .region(start, file.length());
+          if (old.lookingAt()) {
+            file.delete(old.start(1), old.end(1));
+          }
+          file.insert(start, line);
         });
     return file.toString();
   }

@@ -1,9 +1,9 @@
 package io.raftkv.bootstrap.tools.init;
 
-import io.raftkv.adapters.storage.directory.DataDirectory;
 import io.raftkv.bootstrap.tools.context.ToolContext;
 import io.raftkv.bootstrap.tools.context.ToolException;
 import io.raftkv.bootstrap.tools.text.Quoted;
+import io.raftkv.trust.issue.CertifiedKeyPair;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -13,10 +13,13 @@ import java.time.InstantSource;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -24,9 +27,10 @@ import picocli.CommandLine.Parameters;
 /** The command that writes the files of a secure cluster, or of a further node. */
 @Command(
     name = "init",
-    header = "Writes the certificates, secrets and settings of a secure cluster.",
+    header =
+        "Writes the certificates, secrets and settings of a secure cluster, or of its standby.",
     description = {
-      "The cluster has TLS for clients, mutual TLS between nodes, and access control. The command"
+      "The cluster has TLS for clients, mutual TLS between nodes, and access control. Without --renew, the command"
           + " only writes what is missing, so you can run it again. Only --add calls the members, for"
           + " the settings that they share.",
       ""
@@ -38,6 +42,8 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  raftkv init prod db1.example db2.example db3.example",
       "  raftkv init prod --add n4=2001:db8::4",
+      "  raftkv init west --standby-of prod db1.west.example db2.west.example db3.west.example",
+      "  raftkv init prod --renew",
       "  raftkv init trial n1=localhost n2=localhost:8082,9092,7002 n3=localhost:8083,9093,7003"
     })
 public final class InitCommand implements Callable<Integer> {
@@ -52,7 +58,7 @@ public final class InitCommand implements Callable<Integer> {
 
   @Parameters(
       index = "1..*",
-      arity = "1..*",
+      arity = "0..*",
       paramLabel = "NODE",
       description =
           "[NAME=]HOST[:HTTP,GRPC,RAFT]: a DNS name or IP address at which clients and other"
@@ -63,6 +69,18 @@ public final class InitCommand implements Callable<Integer> {
       names = "--add",
       description = "add the nodes to the cluster in FOLDER; they join when they start")
   private boolean add;
+
+  @Option(
+      names = "--standby-of",
+      paramLabel = "PRIMARY",
+      description =
+          "make the cluster the standby of the one in the folder PRIMARY, and add the link to the settings there")
+  private @Nullable Path primaryFolder;
+
+  @Option(
+      names = "--renew",
+      description = "replace the key and the certificate of each node in FOLDER")
+  private boolean renew;
 
   @Option(
       names = "--extra-host",
@@ -82,13 +100,28 @@ public final class InitCommand implements Callable<Integer> {
     Instant now = clock.instant();
     List<NodeSpec> wanted = nodes.stream().map(NodeSpec::parse).toList();
     List<String> extras = extraHosts.stream().map(NodeSpec::parseHost).toList();
+    if (renew ? add || primaryFolder != null || !wanted.isEmpty() : wanted.isEmpty()) {
+      throw refusal(
+          renew
+              ? "--renew takes all nodes of FOLDER; give no NODE, --add or --standby-of"
+              : "name the nodes, or give --renew");
+    }
+    if (renew) {
+      renew(extras, now);
+      return 0;
+    }
     refuseClashes(wanted);
     var _ = allNodes(wanted, now); // a refusal must not even create the folder or its lock
+    PrimaryFolder primary =
+        primaryFolder == null ? null : checkedPrimary(primaryFolder, wanted, now);
     Path client = folder.resolve("kvcli.conf");
     try (PrivateFolder files = new PrivateFolder(folder)) {
       List<NodeSpec> all = allNodes(wanted, now);
+      Map<String, String> ofStandby = primary == null ? null : primary.link(extras, this::print);
       if (isMissing(secretsFolder())) {
-        files.addFolder(secretsFolder(), ClusterSecrets.newFiles(wanted, extras, now));
+        files.addFolder(
+            secretsFolder(),
+            ofStandby == null ? ClusterSecrets.newFiles(wanted, extras, now) : ofStandby);
         print("Wrote " + secretsFolder());
       }
       ClusterSecrets secrets = new ClusterSecrets(secretsFolder(), now);
@@ -113,7 +146,59 @@ public final class InitCommand implements Callable<Integer> {
       }
     }
     printNextSteps(wanted.getFirst(), client);
+    if (primary != null) {
+      print(
+          "4. If the primary runs already, copy its changed files to its machines, and restart one node after the other.");
+      print(
+          "   The standby then follows by itself, and kvcli.conf works once its copy is complete.");
+    }
     return 0;
+  }
+
+  private PrimaryFolder checkedPrimary(Path other, List<NodeSpec> wanted, Instant now)
+      throws IOException {
+    if (add) {
+      throw refusal("--add needs no --standby-of: the folder of a standby knows its primary");
+    }
+    PrimaryFolder primary = new PrimaryFolder(other, wanted, now);
+    if (Files.exists(secretsFolder()) && !primary.isPrimaryOf(secretsFolder())) {
+      throw refusal(folder + " is a cluster of its own; name a new folder for the standby");
+    }
+    return primary;
+  }
+
+  /** A server keeps its old pair until both new files fit, so a kill in between does no harm. */
+  private void renew(List<String> extras, Instant now) throws IOException {
+    ClusterSecrets secrets = ClusterSecrets.in(folder, "--renew", now);
+    try (PrivateFolder files = new PrivateFolder(folder)) {
+      Map<Path, CertifiedKeyPair> pairs = new LinkedHashMap<>();
+      for (Path node : secrets.nodeFolders()) {
+        pairs.put(node, secrets.renewed(node, extras, now));
+      }
+      for (NodeSpec node : secrets.firstNodes()) {
+        if (!pairs.containsKey(folder.resolve("nodes", node.name()))) {
+          print(
+              "Left out "
+                  + node.name()
+                  + ", whose folder is missing; if it is still a member, run raftkv init with --add "
+                  + node);
+        }
+      }
+      if (pairs.isEmpty()) {
+        throw new ToolException(ToolException.FAILED, folder.resolve("nodes") + " has no node");
+      }
+      for (Map.Entry<Path, CertifiedKeyPair> pair : pairs.entrySet()) {
+        files.replaceFile(pair.getKey().resolve("key.pem"), pair.getValue().keyText());
+        files.replaceFile(pair.getKey().resolve("cert.pem"), pair.getValue().certificateText());
+        print(
+            "Renewed "
+                + pair.getKey()
+                + ", valid until "
+                + LocalDate.ofInstant(pair.getValue().end(), ZoneOffset.UTC));
+      }
+    }
+    print(
+        "Copy each node's cert.pem and key.pem to its machine. The nodes use them without a restart.");
   }
 
   private void printNextSteps(NodeSpec example, Path client) {
@@ -142,30 +227,21 @@ public final class InitCommand implements Callable<Integer> {
 
   /** Returns the nodes that the folder knows with the wanted ones, or refuses the latter. */
   private List<NodeSpec> allNodes(List<NodeSpec> wanted, Instant now) throws IOException {
-    if (Files.notExists(secretsFolder())) {
-      if (add) {
-        throw refusal(
-            secretsFolder() + " is missing; --add needs the folder that raftkv init wrote");
-      }
+    if (!add && Files.notExists(secretsFolder())) {
       if (!PrivateFolder.isUnused(folder)) {
         throw refusal(folder + " holds other files; name a new or empty folder");
       }
       return wanted;
     }
-    Set<NodeSpec> all = new LinkedHashSet<>(new ClusterSecrets(secretsFolder(), now).firstNodes());
-    if (!add && !all.equals(Set.copyOf(wanted))) {
+    ClusterSecrets secrets = ClusterSecrets.in(folder, "--add", now);
+    if (!add && !Set.copyOf(secrets.firstNodes()).equals(Set.copyOf(wanted))) {
       throw refusal(
           folder
               + " is for the nodes "
-              + all
+              + secrets.firstNodes()
               + "; give --add to add nodes, or a new folder for another cluster");
     }
-    for (String name : DataDirectory.namesIn(folder.resolve("nodes"))) {
-      Path node = folder.resolve("nodes").resolve(name);
-      if (Files.isDirectory(node)) {
-        all.add(NodeSpec.parse(Files.readString(node.resolve(ClusterSecrets.NODE_FILE)).strip()));
-      }
-    }
+    Set<NodeSpec> all = new LinkedHashSet<>(secrets.knownNodes());
     all.addAll(wanted);
     refuseClashes(List.copyOf(all));
     return List.copyOf(all);

@@ -67,12 +67,13 @@ record NodeSpec(String name, HostPort http, HostPort grpc, HostPort raft) {
   /** Refuses this node if the other one has its name or one of its ports. */
   void checkBeside(NodeSpec other) {
     if (name.equalsIgnoreCase(other.name)) { // some file systems ignore the case
-      throw refusal(
-          toString(),
-          "the name is taken by "
-              + other
-              + "; give just that to renew it, or choose another NAME=HOST");
+      throw refusal(toString(), "the name is taken by " + other + "; choose another NAME=HOST");
     }
+    checkPortsBeside(other);
+  }
+
+  /** Refuses this node if the other one has one of its ports. */
+  void checkPortsBeside(NodeSpec other) {
     if (!Collections.disjoint(
         List.of(http, grpc, raft), List.of(other.http, other.grpc, other.raft))) {
       throw refusal(

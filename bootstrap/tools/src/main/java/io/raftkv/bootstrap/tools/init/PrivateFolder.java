@@ -5,8 +5,10 @@ import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.offline.restore.WorkFolder;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.CopyOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -16,7 +18,8 @@ import java.util.Set;
 
 /**
  * A writer of files that only their owner can read. Each new file or folder appears as a whole,
- * also after a kill or a power cut, and never replaces another. One process writes at a time.
+ * also after a kill or a power cut, and replaces another only on request. One process writes at a
+ * time.
  */
 final class PrivateFolder implements AutoCloseable {
   private static final String LOCK = ".init-lock";
@@ -50,6 +53,11 @@ final class PrivateFolder implements AutoCloseable {
     publish(target);
   }
 
+  void replaceFile(Path target, String text) throws IOException {
+    write(work, text);
+    publish(target, StandardCopyOption.ATOMIC_MOVE);
+  }
+
   void addFolder(Path target, Map<String, String> files) throws IOException {
     NioFolder folder = NioFolder.at(work);
     for (Map.Entry<String, String> file : files.entrySet()) {
@@ -59,9 +67,9 @@ final class PrivateFolder implements AutoCloseable {
     publish(target);
   }
 
-  private void publish(Path target) throws IOException {
+  private void publish(Path target, CopyOption... options) throws IOException {
     NioFolder parent = NioFolder.at(target.resolveSibling(""));
-    Files.move(work, target);
+    Files.move(work, target, options);
     parent.sync();
   }
 

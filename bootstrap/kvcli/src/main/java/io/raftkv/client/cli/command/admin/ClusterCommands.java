@@ -4,14 +4,18 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkv.client.cli.context.CliContext;
+import io.raftkv.client.cli.context.DurationOption;
 import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.io.PlainJson;
 import io.raftkv.client.cli.io.TerminalText;
 import io.raftkv.client.cli.io.TextTable;
 import io.raftkv.client.cli.transport.HttpTransport;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -138,14 +142,42 @@ public final class ClusterCommands {
         "Shows the state of one server, then that of each member, and all alarms.",
         "SIZE is the memory that keys and values take, QUOTA what they may take. HASH@ENTRY is the"
             + " beginning of the state's hash after that log entry: members with the same entry have"
-            + " the same hash."
+            + " the same hash.",
+        "With --check or --wait, shows only the problems, and exits with 1 if there are any."
       })
   final class Status implements Runnable {
     @Option(names = "--wide", description = WIDE)
     private boolean wide;
 
+    @Option(names = "--check", description = "fail unless all members serve and have no alarm")
+    private boolean check;
+
+    @Option(
+        names = "--wait",
+        paramLabel = "DURATION",
+        description = "as --check, but wait up to this long for a healthy cluster, such as 2m")
+    private @Nullable String wait;
+
+    @Option(
+        names = "--ignore",
+        paramLabel = "CODE",
+        split = ",",
+        description = "problems that do not fail the check, such as certificate_expiring")
+    private Set<String> ignored = new HashSet<>();
+
     @Override
     public void run() {
+      if (check || wait != null) {
+        new HealthCheck(cli, ignored)
+            .run(wait == null ? Duration.ZERO : DurationOption.parse("--wait", wait));
+      } else if (!ignored.isEmpty()) {
+        throw new CliException(CliException.USAGE, "--ignore needs --check or --wait");
+      } else {
+        show();
+      }
+    }
+
+    private void show() {
       JsonNode reply;
       JsonNode nodes;
       try (HttpTransport server = cli.connect()) {

@@ -2,6 +2,7 @@ package io.raftkv.client.cli.command.lock;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.client.cli.context.CliContext;
+import io.raftkv.client.cli.context.DurationOption;
 import io.raftkv.client.cli.context.RetriedCalls;
 import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.io.PlainJson;
@@ -76,7 +77,7 @@ public final class ElectCommand implements Callable<Integer> {
       throw new CliException(CliException.USAGE, "--observe takes no COMMAND");
     }
     LockedProcess process =
-        new LockedProcess(cli, LockCommand.duration("--grace", grace), leavesRunning, true);
+        new LockedProcess(cli, DurationOption.parse("--grace", grace), leavesRunning, true);
     try (StopSignals signals = StopSignals.catching()) {
       if (observe) {
         return signals.interrupting(() -> observe(signals));

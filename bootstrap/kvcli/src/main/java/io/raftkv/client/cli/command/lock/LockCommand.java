@@ -1,10 +1,10 @@
 package io.raftkv.client.cli.command.lock;
 
 import io.raftkv.client.cli.context.CliContext;
+import io.raftkv.client.cli.context.DurationOption;
 import io.raftkv.client.cli.io.CliException;
 import io.raftkv.client.cli.io.StopSignals;
 import io.raftkv.client.cli.io.TimeToLive;
-import io.raftkv.time.GoDuration;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -71,12 +71,12 @@ public final class LockCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     TimeToLive.check("--ttl", ttl, false);
-    Duration waitLimit = wait == null ? null : duration("--wait", wait);
+    Duration waitLimit = wait == null ? null : DurationOption.parse("--wait", wait);
     LockedProcess process =
-        new LockedProcess(cli, duration("--grace", grace), leavesRunning, false);
-    Duration hold = duration("--hold-at-least", shortestHold);
+        new LockedProcess(cli, DurationOption.parse("--grace", grace), leavesRunning, false);
+    Duration hold = DurationOption.parse("--hold-at-least", shortestHold);
     // The lease covers the shortest hold, so that the hold survives the end of kvcli.
-    String leaseTtl = hold.compareTo(duration("--ttl", ttl)) > 0 ? shortestHold : ttl;
+    String leaseTtl = hold.compareTo(DurationOption.parse("--ttl", ttl)) > 0 ? shortestHold : ttl;
     try (StopSignals signals = StopSignals.catching();
         LockSession session = LockSession.begin(cli, name, leaseTtl)) {
       LockSession.Holding holding = session.acquire(value, waitLimit, signals);
@@ -96,15 +96,5 @@ public final class LockCommand implements Callable<Integer> {
       }
       return ended.isLockLost() ? CliException.REFUSED : ended.exitCode();
     }
-  }
-
-  static Duration duration(String option, String text) {
-    return GoDuration.parse(text)
-        .filter(time -> !time.isNegative())
-        .orElseThrow(
-            () ->
-                new CliException(
-                    CliException.USAGE,
-                    option + " must be a duration such as 30s or 0s, not \"" + text + "\""));
   }
 }

@@ -57,6 +57,19 @@ final class ClusterCommandsTest {
   }
 
   @Test
+  void theCheckFailsOnAnyProblemAndOnSilenceAboutThem() throws IOException {
+    String sick = "{\"problems\":[{\"code\":\"node_slow\",\"message\":\"at n2: slow\\u001B\"}]}";
+    assertEquals(
+        new Ended(1, "at n2: slow? (node_slow)\n", "Error: the cluster is not healthy\n"),
+        runWithResponse(sick, "cluster", "status", "--wait=1ms"));
+    assertEquals(
+        new Ended(0, "The cluster is healthy\n", ""),
+        runWithResponse(sick, "cluster", "status", "--check", "--ignore=a,node_slow"));
+    assertEquals(1, runWithResponse(NODES, "cluster", "status", "--check").code());
+    assertEquals(2, runWithResponse(sick, "cluster", "status", "--wait=soon").code());
+  }
+
+  @Test
   void wideTablesHaveTheCommit() throws IOException {
     String table =
         """
