@@ -30,7 +30,7 @@ sealed interface SiteVerdict {
         && own.storeId() != Command.NO_STORE_ID
         && other.writes() != SiteReport.Writes.REFUSED) {
       return new Wait(
-          "standby.peer names this store itself, or a copy of its folders; correct that setting, or start the copy with empty folders");
+          "standby.peer names this store itself, or a copy of its folders; correct that setting, or move the copy's folders away");
     }
     boolean namesThisStore = other.peer() == own.storeId();
     if (other.isEmpty()) {

@@ -388,7 +388,7 @@ class ReturningSiteTest {
         () -> {
           var _ = submit(sites.west, new Command.StandbyOp(new StandbyCommand.Follow(5, 1, true)));
           settle();
-          assertAdvises("another store now; replace", problems(sites.west));
+          assertAdvises("another store now, so", problems(sites.west));
           discardAndFollow(sites.west, sites.east);
         });
   }

@@ -235,11 +235,11 @@ final class StandbyIT {
     var _ = start(eastPort, westPort);
     var _ = start(westPort, eastPort);
     await(west, "/admin/standby", "demoted");
-    assertAdvises("use --force", west.post("/admin/standby/promote", ""));
+    assertAdvises("Use --force only if", west.post("/admin/standby/promote", ""));
     assertAdvises("ahead of the other site", west.post("/admin/standby/follow", ""));
     expect(200, west.post("/admin/standby/promote?force=true", ""));
     await(east, "/admin/standby", "demoted");
-    assertAdvises("with --discard", east.post("/admin/standby/follow", ""));
+    assertAdvises("add --discard", east.post("/admin/standby/follow", ""));
     expect(200, east.post("/admin/standby/follow?discard=true", ""));
     awaitKey(east, "k", "of " + westPort);
   }
@@ -297,7 +297,7 @@ final class StandbyIT {
     await(
         west,
         "/admin/standby",
-        "promote --force, or replace them by kvcli standby follow --discard");
+        "promote --force, or save them (kvcli backup --stale) and replace them by kvcli standby follow --discard");
     expect(503, west.post("/admin/standby/promote", ""));
     expect(409, west.post("/admin/standby/follow", ""));
     expect(200, west.post("/admin/standby/" + cure, ""));

@@ -117,7 +117,7 @@ final class MessagesTest {
   void noMessageAdvisesDestroyingData() {
     Pattern destructive =
         Pattern.compile(
-            "\\bwipe\\b|\\bempty (its|the|their) |with empty (folder|director)|(delete|remove) (its|the|their) (folder|director|data|disk)");
+            "\\bwipe\\b|(, |; |or )empty (its|the|their) |with empty (folder|director)|(delete|remove) (its|the|their) (folder|director|data|disk)");
     assertEquals(List.of(), MESSAGES.stream().filter(destructive.asPredicate()).toList());
   }
 

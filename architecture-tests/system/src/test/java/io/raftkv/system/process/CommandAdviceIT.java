@@ -392,7 +392,7 @@ final class CommandAdviceIT {
           serve ~/e --etcd.addr=ADDR; shared put z v; shared import --from-etcd ADDR --no-follow --prefix z --delete | kvcli delete --prefix | shared delete --prefix z; ^
           serve ~/e --etcd.addr=ADDR AUTH; shared import --from-etcd ADDR --dry-run | --etcd-user | ^ --etcd-user admin --password-stdin
           serve ~/e; standby follow | standby.peer or standby.from | serve ~/e PEER; ^
-          shared put k v; serve ~/e; put k v; serve ~/e --standby.peer=http://SHARED; standby follow | set standby.api_key | serve ~/e PEER; ^ --discard --yes
+          shared put k v; serve ~/e; put k v; serve ~/e --standby.peer=http://SHARED; standby follow | a valid standby.api_key | serve ~/e PEER; ^ --discard --yes
           serve ~/e CONTINUOUS; put k v; await LATEST; raftkv restore --from ~/to --data-dir ~/r | add --to latest | ^ --to latest
           serve ~/e; user list | with an auth.jwt_secret | serve ~/e AUTH; ^
           serve ~/e --backup.to=~/to; put k v; POST /admin/backups; LATEST | with backup.continuous | serve ~/e CONTINUOUS; await ^
@@ -511,10 +511,7 @@ final class CommandAdviceIT {
         "put s HUGE",
         "keep-together PREFIX --quota",
         "shard keep-together s --quota 1GiB; await ^");
-    follow(
-        "serve ~/d NODE --standby.from=~/to; standby follow",
-        "move their folders away",
-        "serve ~/e PEER; ^");
+    follow("serve ~/d NODE PEER; standby follow", "move their folders away", "serve ~/e PEER; ^");
   }
 
   @Test
