@@ -75,6 +75,13 @@ public record ClusterHealth(State state, List<Problem> problems) {
           new Problem(
               "site_" + site.role(),
               "this site's role is " + site.role() + "; see kvcli standby status"));
+    } else if (site.problem() != null
+        || (site.lag() != null && site.lag().compareTo(Standby.LAG_MAX) >= 0)) {
+      // The alarm comes only after some seconds, but a check must not pass until then.
+      problems.add(
+          new Problem(
+              AlarmCode.STANDBY_STALLED.code(),
+              "the standby does not keep up with its primary; see kvcli standby status at this site's leader"));
     }
     for (Member member : members) {
       Problem problem = problemOf(member);

@@ -114,6 +114,12 @@ final class ClusterHealthTest {
   }
 
   @Test
+  void aStandbyThatFailsIsNotHealthyEvenBeforeItsAlarm() {
+    String health = judge(null, new Standby.Status(1, 1, null, null, "status 401", false), second);
+    assertTrue(health.startsWith("DEGRADED; the standby does not keep up"), health);
+  }
+
+  @Test
   void aSiteBetweenTwoRolesIsNotHealthy() {
     var demoted = new StandbyState(StandbyState.Role.DEMOTED, 2, 0, null, 0);
     assertEquals(

@@ -139,7 +139,7 @@ public final class PeerSite {
           DENIED,
           "status "
               + status
-              + "; give both sites the same standby.token, or a valid standby.api_key");
+              + "; give both sites the same standby.token, or a valid standby.api_key, and restart their nodes");
     }
     if (status == 404 || !error.path("error").isTextual() || !error.path("code").isTextual()) {
       throw new IOException("status " + status + "; is this the HTTP port of a current RaftKV?");

@@ -31,7 +31,7 @@ public final class SiteCheck {
   private static final Duration RETRY_WHILE_SERVING = Duration.ofSeconds(5);
 
   private static final String AWAITS_PRIMARY =
-      "this site is empty, and becomes the standby once the other site runs as a primary";
+      "this site is empty, and becomes the standby once the other site runs as a primary; start that site, or promote it";
   private static final String CANNOT_FOLLOW = "this site is empty, but cannot become the standby: ";
 
   private final ClusterGroups groups;
@@ -136,7 +136,9 @@ public final class SiteCheck {
     if (hasRole()) {
       return;
     }
-    if (standby != null && own.isEmpty() && other.writes() != SiteReport.Writes.REFUSED) {
+    if (standby != null
+        && own.isEmpty()
+        && (other.writes() != SiteReport.Writes.REFUSED || !other.isEmpty())) {
       follow(standby, other);
       return;
     }

@@ -252,7 +252,7 @@ public final class StandbyService implements Standby {
     cancelTakeOver(successor);
     return site.demote(successor)
         ? null
-        : "this cluster is a standby, or has handed over to another one";
+        : "this cluster is a standby, or has handed over to another one, so it takes no writes anyway; see kvcli standby status";
   }
 
   /**

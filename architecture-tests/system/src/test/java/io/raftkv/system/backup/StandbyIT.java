@@ -145,6 +145,17 @@ final class StandbyIT {
   }
 
   @Test
+  void anEmptiedSiteFollowsOnceTheOtherIsPromoted() throws Exception {
+    var _ = start(eastPort, westPort);
+    expect(201, east.put("a", "kept"));
+    expect(200, east.post("/admin/standby/demote", ""));
+    var _ = start(westPort, eastPort, true, "--standby.follow-when-empty");
+    await(west, "/admin/standby", "start that site, or promote it");
+    expect(200, east.post("/admin/standby/promote?force=true", ""));
+    awaitKey(west, "a", "kept");
+  }
+
+  @Test
   void aPromotedSiteCanGiveUpTheLostOne() throws Exception {
     InProcessNode eastNode = start(eastPort, westPort);
     InProcessNode westNode = start(westPort, eastPort, true, "--standby.follow-when-empty");

@@ -260,7 +260,7 @@ final class ClusterSecrets {
     SSLContext tls =
         TlsContexts.ofClient(new PemText("the authority", "ca.pem", trusted), null, null);
     InheritedSettings inherited = InheritedSettings.ask(nodes, tls.getSocketFactory(), adminKey);
-    return otherSite == null ? inherited : inherited.withoutNotesOnStandby();
+    return otherSite == null ? inherited : inherited.withLinkFromSecrets();
   }
 
   String clientFile(List<NodeSpec> all) {

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
@@ -80,10 +81,15 @@ record InheritedSettings(Map<String, String> texts, List<String> notes) {
   }
 
   /** Returns these settings for a node whose link to the other site comes from the secrets. */
-  InheritedSettings withoutNotesOnStandby() {
+  InheritedSettings withLinkFromSecrets() {
     return new InheritedSettings(
         texts,
-        notes.stream().filter(note -> !note.matches("Add standby\\.(token|ca_file).*")).toList());
+        Stream.concat(
+                notes.stream()
+                    .filter(note -> !note.matches("Add standby\\.(token|ca_file).*"))
+                    .map(note -> note.replace(" and those of standby", "")),
+                Stream.of("Add the new node's URL to standby.peer at the other site"))
+            .toList());
   }
 
   /** Adds the settings to a file of YAML, each in its section and in place of its old line. */

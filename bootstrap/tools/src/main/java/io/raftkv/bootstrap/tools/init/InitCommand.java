@@ -145,13 +145,13 @@ public final class InitCommand implements Callable<Integer> {
         print("Wrote " + client);
       }
     }
-    printNextSteps(wanted.getFirst(), client);
     if (primary != null) {
       print(
-          "4. If the primary runs already, copy its changed files to its machines, and restart one node after the other.");
+          "If the primary runs with its earlier settings, first copy the new ones to its machines, and restart its nodes in turn.");
       print(
-          "   The standby then follows by itself, and kvcli.conf works once its copy is complete.");
+          "The standby follows by itself. Its kvcli.conf works once its copy is complete; until then, see its log.");
     }
+    printNextSteps(wanted.getFirst(), client);
     return 0;
   }
 

@@ -27,6 +27,11 @@ final class PrimaryFolder {
     this.nodes = secrets.knownNodes();
     nodes.forEach(node -> standbyNodes.forEach(other -> other.checkPortsBeside(node)));
     OtherSite known = OtherSite.read(secrets.folder());
+    if (known != null && known.isStandby()) {
+      throw new ToolException(
+          ToolException.USAGE,
+          folder + " is itself the folder of a standby; give --standby-of its primary's folder");
+    }
     if (known != null && !known.equals(OtherSite.of(standbyNodes, known.token(), false))) {
       throw new ToolException(
           ToolException.USAGE,
