@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Counts the puts that a new cluster of three nodes serves in its first 15 s. Each distribution gets its own Java client,
-# in a new process with only the quick compiler. The distributions take turns.
+# Counts the puts that a new cluster of three nodes serves in its first 15 s. Each distribution gets its own Java
+# client, in a new process with only the quick compiler. The distributions take turns.
 # Usage: first-seconds.sh DIST...    environment: ROUNDS=3 PORT=21000
 set -euo pipefail
 port=${PORT:-21000}

@@ -11,12 +11,14 @@ import http.client
 import json
 import os
 import re
+import socket
 import subprocess
 import tempfile
 import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager, suppress
+from itertools import batched, takewhile
 from statistics import fmean
 from typing import Any
 
@@ -24,7 +26,8 @@ from servers import Launcher, Node
 
 type Json = dict[str, Any]
 VALUE_BYTES = 100
-WRITERS = 16
+WRITERS = 64
+PIPELINED = 50
 ENTRIES_MAX = 1_000
 RUNS_MIN, RUNS_MAX = 2, 40
 
@@ -121,9 +124,18 @@ class Trial:
         change = self.api.call("POST", "/changes")["id"]
 
         def put(first: int) -> None:
-            api = Api(self.node)
-            for i in range(first, self.count, WRITERS):
-                api.call("PUT", f"/keys/{self.folder}{self.names[i * 7919 % self.count]}", "s" * VALUE_BYTES, change)
+            """Pipelines its puts, since Python's client would take longer than the node."""
+            head = f"HTTP/1.1\r\nHost: 127.0.0.1\r\nX-Raft-Change: {change}\r\nContent-Length: {VALUE_BYTES}\r\n\r\n"
+            names = [self.names[i * 7919 % self.count] for i in range(first, self.count, WRITERS)]
+            with socket.create_connection(("127.0.0.1", self.node.port)) as node, node.makefile("rb") as responses:
+                for some in batched(names, PIPELINED, strict=False):
+                    puts = (f"PUT /keys/{self.folder}{name} {head}{'s' * VALUE_BYTES}" for name in some)
+                    node.sendall("".join(puts).encode())
+                    time.sleep(0.05)  # so that one read takes many responses
+                    for _ in some:
+                        status, *_headers = takewhile(bytes.strip, responses)
+                        if b" 201 " not in status:
+                            raise OSError(status)
 
         with ThreadPoolExecutor(WRITERS) as pool:
             list(pool.map(put, range(WRITERS)))

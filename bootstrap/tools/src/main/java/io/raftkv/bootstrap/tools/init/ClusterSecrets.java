@@ -35,6 +35,9 @@ final class ClusterSecrets {
   static final String PASSWORD_FILE = "admin-password";
   static final String NODE_FILE = "node.txt";
 
+  /** The password of a standby's admin, until its copy brings the primary's users. */
+  private static final String OWN_PASSWORD_FILE = "password-before-copy";
+
   private static final Duration CA_VALIDITY = Duration.ofDays(3_650);
 
   /** The longest validity that Apple's systems accept. */
@@ -66,6 +69,7 @@ final class ClusterSecrets {
     Map<String, String> files =
         new HashMap<>(files(ca, nodes, extraHosts, adminPassword + "\n", adminKey + "\n"));
     files.put(OtherSite.FILE, link.fileText());
+    files.put(OWN_PASSWORD_FILE, randomLine());
     return files;
   }
 
@@ -201,7 +205,8 @@ final class ClusterSecrets {
       List<NodeSpec> all,
       List<String> extraHosts,
       InheritedSettings inherited,
-      Instant now) {
+      Instant now)
+      throws IOException {
     CertifiedKeyPair own = issue(node, extraHosts, now);
     // The nodes of a standby must hold nothing that opens the primary to writes.
     boolean isStandby = otherSite != null && otherSite.isStandby();
@@ -243,7 +248,7 @@ final class ClusterSecrets {
                     other -> "https://" + other.http()),
                 clusterToken,
                 jwtSecret,
-                isStandby ? randomLine().strip() : adminPassword,
+                isStandby ? secret(folder.resolve(OWN_PASSWORD_FILE)) : adminPassword,
                 isStandby ? "" : adminKey);
     return Map.ofEntries(
         Map.entry(
