@@ -147,16 +147,7 @@ final class LastWrites {
     if (!follower.hasSource()) {
       return StandbyFollower.NO_SOURCE;
     }
-    ChangeBatch missing;
-    try {
-      missing = missing(state.peer());
-    } catch (IOException e) {
-      throw new IOException(
-          "a planned promotion needs the primary's last writes, but cannot get them: "
-              + e.getMessage()
-              + ". Nothing was changed. Bring the primary back; only if its site is lost, add --force, which loses those writes",
-          e);
-    }
+    ChangeBatch missing = missingBeforePromotion(state.peer());
     if (!missing.records().isEmpty()
         && groups.environment().clock().millis() - state.completeMillis()
             > SWITCH_LAG_MAX.toMillis()) {
@@ -240,6 +231,18 @@ final class LastWrites {
     return batch.end() == ChangeBatch.End.FINAL
         && batch.records().stream().noneMatch(tracker::advance)
         && following(batch.storeId()).token() == token;
+  }
+
+  private ChangeBatch missingBeforePromotion(long primary) throws IOException {
+    try {
+      return missing(primary);
+    } catch (IOException e) {
+      throw new IOException(
+          "a planned promotion needs the primary's last writes, but cannot get them: "
+              + e.getMessage()
+              + ". Nothing was changed. Bring the primary back; only if its site is lost, add --force, which loses those writes",
+          e);
+    }
   }
 
   private ChangeBatch missing(long primary) throws IOException {

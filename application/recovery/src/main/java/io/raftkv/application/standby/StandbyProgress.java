@@ -64,7 +64,7 @@ final class StandbyProgress {
     }
     return other.lagMillis() < Standby.LAG_MAX.toMillis()
         ? null
-        : "the other site is %d s behind; see kvcli standby status there"
+        : "the other site is %s s behind; see kvcli standby status there"
             .formatted(other.lagMillis() / 1_000);
   }
 }

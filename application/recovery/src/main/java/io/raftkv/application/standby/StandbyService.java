@@ -169,7 +169,7 @@ public final class StandbyService implements Standby {
     if (!isAhead) {
       return null;
     }
-    return "this cluster is at revision %d, ahead of the other site's backup at %d, so it may have the newer keys; %s%s"
+    return "this cluster is at revision %s, ahead of the other site's backup at %s, so it may have the newer keys; %s%s"
         .formatted(
             revision,
             base.position().revision(),

@@ -132,7 +132,7 @@ public final class StandbySettings {
     }
     if (configuration.value(TOKEN).stream().anyMatch(token -> token.length() < TOKEN_CHARS_MIN)) {
       throw new ConfigException(
-          "%s: %s: it opens all data, so give it at least %d random characters"
+          "%s: %s: it opens all data, so give it at least %s random characters"
               .formatted(configuration.origin(TOKEN), TOKEN.name(), TOKEN_CHARS_MIN));
     }
     require(configuration, CERT_FILE, List.of(KEY_FILE));

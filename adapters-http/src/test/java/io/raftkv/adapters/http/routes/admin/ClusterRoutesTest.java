@@ -95,10 +95,12 @@ final class ClusterRoutesTest extends HttpTestCase {
             + "\"http_addr\":\"\",\"match_index\":3,\"lag\":42,\"applied_index\":0,"
             + "\"version\":\"\","
             + "\"obstacle\":\"unreachable\"}],\"count\":3}\n",
-        response
-            .text()
-            .replaceFirst(
-                ",\"health\":\"failing\",\"problems\":.*does not serve .diverged.*", "}"));
+        withoutFailingHealth(response.text()));
+  }
+
+  private static String withoutFailingHealth(String nodes) {
+    return nodes.replaceFirst(
+        ",\"health\":\"failing\",\"problems\":.*does not serve .diverged.*", "}");
   }
 
   @Test
