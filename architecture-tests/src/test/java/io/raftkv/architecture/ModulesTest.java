@@ -110,7 +110,13 @@ final class ModulesTest {
                   "shards")),
           Map.entry(
               "benchmarks",
-              Set.of("application", "adapters.storage", "bootstrap", "client", "protocol.etcd")));
+              Set.of(
+                  "application",
+                  "adapters.storage",
+                  "bootstrap",
+                  "client",
+                  "protocol",
+                  "protocol.etcd")));
 
   private static Map<String, Set<String>> graph() {
     Map<String, Set<String>> graph = new TreeMap<>();

@@ -21,7 +21,7 @@ final class QuickCompiler {
    */
   static void prefer() {
     if (Runtime.getRuntime().availableProcessors() <= CORES_MAX) {
-      Thread.ofPlatform().name("raftkv-renice").daemon().start(QuickCompiler::renice);
+      renice();
     }
   }
 

@@ -15,7 +15,6 @@ import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.standby.StandbyCommand;
 import io.raftkv.domain.standby.StandbyState;
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -105,8 +104,6 @@ public final class StandbyService implements Standby {
       site.awaitCurrent();
       log.info(StandbyService.class, result);
       return new Reply.Done(status(), before == null ? 0 : before.completeMillis());
-    } catch (NoSuchFileException e) {
-      return new Reply.Failed(e.getFile() + " does not exist; check standby.from");
     } catch (IOException e) {
       return new Reply.Failed(String.valueOf(e.getMessage()));
     }

@@ -67,7 +67,6 @@ public final class InterfaceComparison {
           String[] row = row(feature, store, time);
           row[0] = store == small ? feature.title : "";
           table.row(row);
-          System.err.println(String.join(" | ", row));
         }
       }
       return "### Interfaces\n\n" + table.markdown();
