@@ -23,8 +23,10 @@ final class FakeClusterResponses {
   /** Works as {@link #of}, for a cluster with one problem. */
   static Map<String, String> withProblem(
       String health, String message, String more, String... states) {
-    String fields = "\"health\":\"%s\",\"problems\":[{\"code\":\"x\",\"message\":\"%s\"}]";
-    return responses(fields.formatted(health, message), "", more, states);
+    String fields =
+        "\"health\":\"%s\",\"problems\":[{\"code\":\"x\",\"message\":\"%s\"}]"
+            .formatted(health, message);
+    return responses(fields, "", more, states);
   }
 
   private static Map<String, String> responses(

@@ -39,7 +39,7 @@ final class CommandLine implements Api {
       case TRANSACTION -> lines("txn", "--file=" + Files.writeString(file, HttpApi.txn(input)));
       case LIST -> lines("list", "--values", limit, name);
       case KEYS -> lines("list", limit, name);
-      
+
       case REPLAY -> lines("watch", prefix, count, "--start-revision=" + (input.revision() + 1));
       case INITIAL -> lines("watch", prefix, count, "--initial");
       case DIFF -> lines("diff", "--since=" + input.revision(), name);
